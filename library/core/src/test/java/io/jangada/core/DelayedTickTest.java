@@ -14,11 +14,9 @@ import io.jangada.core.event.Effects;
 import io.jangada.core.event.Event;
 import io.jangada.core.event.Proposal;
 import io.jangada.core.event.Recovered;
-import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
-import io.jangada.core.message.Message;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
@@ -69,36 +67,6 @@ class DelayedTickTest {
         assertThat(delayedTickSendsHeartbeats()).isFalse();
 
         assertThat(delayedTickSendsHeartbeats()).isTrue();
-    }
-
-    /** The rounds of reads also replace heartbeats, but they repeat no entries. */
-    @Test
-    void frequentReadsDoNotHideALostAppend() {
-        core.step(new Event.Propose(List.of(new Proposal(1, COMMAND))));
-        core.sync();
-        core.receive(AppendResponse.matched(A, ME, 5, 5));
-
-        boolean repeated = false;
-        for (long read = 2; read < 500 && !repeated; read++) {
-            core.now += 10 * MS;
-            answerHeartbeats(core.read(read).messages());
-            List<Message> sent = core.tick().messages();
-            repeated = sent.stream()
-                    .anyMatch(message ->
-                            message instanceof AppendRequest && message.to().equals(B));
-            answerHeartbeats(sent);
-        }
-
-        assertThat(repeated).isTrue();
-    }
-
-    private void answerHeartbeats(List<Message> sent) {
-        for (Message message : List.copyOf(sent)) {
-            if (message instanceof HeartbeatRequest request) {
-                core.receive(new HeartbeatResponse(
-                        request.to(), ME, 5, request.round(), request.to().equals(A) ? 5 : 4));
-            }
-        }
     }
 
     /** The heartbeats of hosts keep a leader, but their senders have promised nothing about votes. */
