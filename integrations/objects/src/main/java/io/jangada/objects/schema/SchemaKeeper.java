@@ -404,6 +404,10 @@ public final class SchemaKeeper {
                 .forEach(peer -> all.put(peer.node(), Standing.SILENT));
         reports.forEach((id, report) -> all.put(id, Standing.values()[report[0]]));
         all.put(node.status().raft().self(), standing());
+        // A witness has no classes. It completes the majority for a migration only if no member can serve without it.
+        List<NodeId> witnesses = all.keySet().stream().filter(this::isWitness).toList();
+        witnesses.forEach(all::remove);
+        witnesses.forEach(id -> all.put(id, all.containsValue(Standing.SERVES) ? Standing.REFUSES : Standing.WAITS));
         return all;
     }
 

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.api.Witness;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.ObjectSchema;
@@ -23,6 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -143,5 +148,50 @@ final class MigrationTest {
                             .join())
                     .isEqualTo(new One.User("user 7", "secret-7"));
         }
+    }
+
+    static final class Counter {
+        long value = 1;
+    }
+
+    record Read() implements Command<Counter, Long> {
+        @Override
+        public Long applyTo(Counter counter, CommandContext context) {
+            return counter.value;
+        }
+    }
+
+    private static Replicated.Builder<Counter> counter() {
+        return Replicated.transactional(Counter::new).commands(Read.class);
+    }
+
+    private static Replicated.Builder<Counter> inCents() {
+        return counter().migration("cents", m -> m.convert("Counter.value", Long.class, value -> 100 * value));
+    }
+
+    @Test
+    @Tag("release")
+    void aFullMemberAndAWitnessRunAMigration() throws IOException {
+        Membership members = Membership.ofVoters(Map.of(
+                NodeId.of(1), group.info(1),
+                NodeId.of(2), group.info(2),
+                NodeId.of(3), MemberInfo.witnessAt(group.address(3))));
+        group.start(group.node(3, new Witness<String>()).membership(members));
+        Replicated<Counter> first = startWithId(1, members, counter());
+        Replicated<Counter> second = startWithId(2, members, counter());
+        first.execute(new Read()).join();
+        first.close();
+
+        Replicated<Counter> upgraded = startWithId(1, members, inCents());
+        assertThat(upgraded.execute(new Read()).join()).isEqualTo(1);
+        second.close();
+        assertThat(upgraded.read(counter -> counter.value).join()).isEqualTo(100);
+    }
+
+    private Replicated<Counter> startWithId(int id, Membership members, Replicated.Builder<Counter> builder)
+            throws IOException {
+        return group.own(builder.directory(group.path("n" + id))
+                .node(node -> group.connect(node).self(id, group.address(id)).membership(members))
+                .start());
     }
 }
