@@ -452,7 +452,9 @@ public final class SchemaKeeper {
             backup = backups.backUpBeforeReplacing() + " on member "
                     + node.status().raft().self();
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
+            // Retries would stop all commands, although another member may be able to serve or to migrate.
+            fail(version.data(), "The migrations need a backup. Correct this, and restart the member: " + e, e);
+            return CompletableFuture.completedFuture(null);
         }
         LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
         return current.writer

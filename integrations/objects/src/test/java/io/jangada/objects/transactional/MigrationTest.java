@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.StoreFactory;
 import io.jangada.api.Witness;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.Limits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -17,16 +19,26 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.ObjectSchema;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -193,5 +205,42 @@ final class MigrationTest {
         return group.own(builder.directory(group.path("n" + id))
                 .node(node -> group.connect(node).self(id, group.address(id)).membership(members))
                 .start());
+    }
+
+    /** Returns the snapshots of one member, whose folder for backups does not exist. */
+    private StoreFactory<SnapshotStore> withoutBackups() {
+        AtomicReference<SegmentedLog> log = new AtomicReference<>();
+        return owner -> {
+            if (log.get() == null) {
+                LogIdentity identity = new LogIdentity(owner.cluster(), owner.node());
+                LogOptions small = LogOptions.DEFAULT.withSegmentBytes(64 << 10);
+                log.set(SegmentedLog.open(new MemoryDisk(), identity, small));
+            }
+            SnapshotStore store = SnapshotFiles.open(requireNonNull(log.get()), SnapshotOptions.DEFAULT);
+            InvocationHandler handler = (proxy, method, arguments) -> method.getName().equals("workFolder")
+                    ? Optional.of(group.path("absent").resolve("folder"))
+                    : method.invoke(store, arguments);
+            return (SnapshotStore)
+                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, handler);
+        };
+    }
+
+    @Test
+    @Tag("release")
+    void thePreviousReleaseServesIfNoBackupCanBeWritten() throws IOException {
+        List<StoreFactory<SnapshotStore>> stores = List.of(withoutBackups(), withoutBackups());
+        Replicated<Counter> old = group.start(2, counter());
+        for (int number : List.of(0, 1)) {
+            group.start(number, counter().node(node -> node.snapshotStore(stores.get(number))));
+        }
+        old.execute(new Read()).join();
+        for (int number : List.of(0, 1)) {
+            group.start(number, inCents().node(node -> node.snapshotStore(stores.get(number))));
+        }
+
+        CompletableFuture<Object> refusal = CompletableFuture.anyOf(
+                group.member(0).read(counter -> 0), group.member(1).read(counter -> 0));
+        assertThat(failureOf(refusal)).hasMessageContaining("need a backup");
+        assertThat(old.execute(new Read()).join()).isEqualTo(1);
     }
 }
