@@ -63,7 +63,7 @@ final class RunningObject<S> {
                 serverSettings.accept(builder);
                 server = builder.handler(member.handler()).start(clientAddress);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             close();
             throw e;
         }

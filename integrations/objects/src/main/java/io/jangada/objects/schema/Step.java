@@ -205,7 +205,7 @@ public record Step(
         try {
             Object result = function.apply(old);
             return result == null ? NullNode.getInstance() : new POJONode(result);
-        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             throw new UnstorableException("the function for " + subject + " throws " + e + ". Correct it", e);
         }
     }

@@ -243,4 +243,18 @@ final class MigrationTest {
         assertThat(failureOf(refusal)).hasMessageContaining("need a backup");
         assertThat(old.execute(new Read()).join()).isEqualTo(1);
     }
+
+    @Test
+    void aFunctionThatThrowsAnErrorLeavesNoNodeRunning() throws IOException {
+        try (ObjectGroup single = new ObjectGroup(1)) {
+            single.start(0, counter()).execute(new Read()).join();
+            Replicated.Builder<Counter> greedy = counter()
+                    .migration("greedy", m -> m.convert("Counter.value", Long.class, value -> {
+                        throw new OutOfMemoryError("planned");
+                    }));
+
+            assertThatThrownBy(() -> single.start(0, greedy)).hasMessage("planned");
+            assertThat(single.start(0, counter()).execute(new Read()).join()).isEqualTo(1);
+        }
+    }
 }
