@@ -303,4 +303,48 @@ final class SchemaRulesTest {
         assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertUpgradeFrom(file))
                 .hasMessageContaining("ObjectSchema.write");
     }
+
+    static final class Uses {
+        record Priced<T>(T item, long price) {}
+
+        static final class Cart {
+            record Line(long count) {}
+        }
+
+        static final class Order {
+            record Line(long count, long tax) {}
+        }
+
+        static class Account {
+            long balance = 1;
+        }
+
+        static final class Savings extends Account {}
+
+        static final class Store {
+            Priced<String> named = new Priced<>("tea", 1);
+            Priced<Long> numbered = new Priced<>(7L, 2);
+            Cart.Line wanted = new Cart.Line(1);
+            Order.Line ordered = new Order.Line(2, 3);
+            Account account = new Account();
+            Savings savings = new Savings();
+        }
+    }
+
+    private static Replicated.Builder<Uses.Store> times100(String... fields) {
+        return Replicated.transactional(Uses.Store::new)
+                .migration("cents", m -> List.of(fields).forEach(each -> m.convert(each, Long.class, x -> 100 * x)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStepReachesAllValuesOfItsFieldOrIsRefused(boolean hasSchema) {
+        TableSet data = hasSchema ? stored(Uses.Store::new) : withoutSchema(Uses.Store::new);
+        Uses.Store store = stateOf(times100("Priced.price", "Line.tax", "Account.balance", "Savings.balance"), data);
+
+        assertThat(List.of(store.named.price, store.numbered.price, store.ordered.tax, store.savings.balance))
+                .containsExactly(100L, 200L, 300L, 100L);
+        assertThatThrownBy(() -> opened(times100("Line.count"), data)).hasMessageContaining("several classes");
+        assertThatThrownBy(() -> opened(times100("Account.balance"), data)).hasMessageContaining("Savings.balance");
+    }
 }

@@ -270,6 +270,9 @@ public final class Bindings {
         }
         for (JavaType owner = type; !owner.isJavaLangObject(); owner = owner.getSuperClass()) {
             requireOwnClass(owner.getRawClass());
+            if (owner.getRawClass() != raw) {
+                binding.superclasses.add(nameOf(owner.getRawClass()));
+            }
             for (Field field : owner.getRawClass().getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers())) {
                     addField(binding, owner, field, rule);

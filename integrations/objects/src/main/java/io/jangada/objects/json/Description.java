@@ -36,7 +36,14 @@ public final class Description {
                 id = name + "#" + number;
             }
             ids.put(identity, id);
-            members.accept(classes.putObject(id).put("kind", kind).putObject("members"));
+            ObjectNode target = classes.putObject(id).put("kind", kind);
+            if (identity instanceof FieldsBinding fields) {
+                fields.superclasses.forEach(each -> target.withArray("extends").add(each));
+                if (fields.type.getTypeParameters().length > 0) {
+                    target.put("generic", true);
+                }
+            }
+            members.accept(target.putObject("members"));
         }
         return TextNode.valueOf(id);
     }

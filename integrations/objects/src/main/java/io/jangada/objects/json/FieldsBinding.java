@@ -43,6 +43,9 @@ final class FieldsBinding extends Binding {
     /** The highest sealed type above this class, or the class itself. */
     final Class<?> family;
 
+    /** The stored names of the superclasses. */
+    final List<String> superclasses = new ArrayList<>();
+
     private final Map<String, Part> parts = new TreeMap<>();
     private final ObjectFactory factory;
     private final boolean isRecord;

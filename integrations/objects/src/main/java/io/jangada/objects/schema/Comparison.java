@@ -1,5 +1,7 @@
 package io.jangada.objects.schema;
 
+import static io.jangada.objects.schema.Layout.nameOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Advice;
@@ -76,7 +78,7 @@ final class Comparison {
             if (own.classes().has(nameOf(id)) || stored.classes().has(nameOf(ownId))) {
                 return false;
             }
-            renamed.add("the class " + id + " has another name. Add " + Advice.rename(id, ownId)
+            renamed.add("the class " + nameOf(id) + " has another name. Add " + Advice.rename(nameOf(id), nameOf(ownId))
                     + " before the other steps");
         }
         if (visited.add(List.of(id, ownId, isKey))) {
@@ -118,15 +120,15 @@ final class Comparison {
         adds |= !added.isEmpty();
         stored.defaults(id).fields().forEachRemaining(each -> setDefault(ownId, each.getKey(), each.getValue()));
         for (String name : Layout.namesIn(before)) {
+            String field = isChoice ? name : nameOf(id) + "." + name;
             if (!after.has(name)) {
                 String other = added.stream()
                         .filter(each -> isChoice || after.get(each).equals(before.get(name)))
                         .findFirst()
                         .orElse(null);
                 added.remove(other);
-                lacking.add(Advice.lacking(isChoice ? name : id + "." + name, other));
+                lacking.add(Advice.lacking(field, other));
             } else if (Layout.isTable(before.get(name)) && Layout.isTable(after.get(name))) {
-                String field = id + "." + name;
                 compareField(
                         "convertKeys",
                         field,
@@ -140,7 +142,7 @@ final class Comparison {
                         after.get(name).get(2),
                         false);
             } else {
-                compareField("convert", isChoice ? name : id + "." + name, before.get(name), after.get(name), isKey);
+                compareField("convert", field, before.get(name), after.get(name), isKey);
             }
         }
         for (String name : own.kindOf(ownId).equals("class") ? added : List.<String>of()) {
@@ -151,7 +153,7 @@ final class Comparison {
                 conflicts.add("the constructor puts other rows into " + ownId + "." + name + " in each call. Put them"
                         + " with a command");
             } else {
-                conflicts.add(Advice.noDefault(ownId + "." + name));
+                conflicts.add(Advice.noDefault(nameOf(ownId) + "." + name));
             }
         }
     }
@@ -174,10 +176,6 @@ final class Comparison {
             ObjectNode owner = (ObjectNode) layout.classes().get(ownId);
             (owner.get("defaults") instanceof ObjectNode all ? all : owner.putObject("defaults")).set(field, value);
         }
-    }
-
-    private static String nameOf(String id) {
-        return id.replaceFirst("#\\d+$", "");
     }
 
     /** Returns the name of a simple type without its package, and that of the wrapper for a primitive. */

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -77,9 +76,7 @@ public final class Fit {
         List<Layout> layouts = new ArrayList<>(stored.layouts().values());
         for (Step step : release.stepsOf(pending)) {
             layouts.stream()
-                    .filter(step::concerns)
-                    .map(step::problemWith)
-                    .filter(Objects::nonNull)
+                    .flatMap(step::problemsWith)
                     .forEach(problem -> problems.add("a step cannot change " + step.subject() + ": " + problem));
             layouts.replaceAll(step::after);
         }

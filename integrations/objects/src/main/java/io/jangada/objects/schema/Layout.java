@@ -48,6 +48,16 @@ record Layout(ObjectNode json) {
         return classes().path(id).path("kind").asText();
     }
 
+    /** Returns the stored name in an id. Classes can share it, and a generic class has an id for each use. */
+    static String nameOf(String id) {
+        int end = id.indexOf('#');
+        return end < 0 ? id : id.substring(0, end);
+    }
+
+    List<String> idsOf(String name) {
+        return namesIn(classes()).stream().filter(id -> nameOf(id).equals(name)).toList();
+    }
+
     /** Returns the fields, enum values or subtypes of a class, with their types. */
     ObjectNode members(String id) {
         return classes().path(id).path("members") instanceof ObjectNode members ? members : json.objectNode();

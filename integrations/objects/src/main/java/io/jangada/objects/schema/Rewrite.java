@@ -92,6 +92,7 @@ final class Rewrite {
         Set<Step> found = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Layout> layouts = new ArrayList<>(fit.stored.layouts().values());
         for (Step step : steps) {
+            layouts.forEach(layout -> step.requireUnambiguous(layout, steps));
             if (step.kind() == Step.Kind.DROP || layouts.stream().anyMatch(step::concerns)) {
                 found.add(step);
             }

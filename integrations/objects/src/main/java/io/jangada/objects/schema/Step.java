@@ -13,10 +13,12 @@ import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,20 +69,47 @@ public record Step(
 
     /** Returns whether the layout has the subject, or the class of a field to fill. */
     boolean concerns(Layout layout) {
-        return kind == Kind.FILL
-                ? layout.kindOf(owner()).equals("class")
-                : layout.members(owner()).has(member()) || layout.classes().has(subject);
+        return !targetsIn(layout).isEmpty();
     }
 
-    /** Returns the reason why this step cannot change a stored layout that it concerns, or null. */
-    @Nullable
-    String problemWith(Layout layout) {
-        boolean isField = layout.kindOf(owner()).equals("class");
-        ObjectNode members = layout.members(owner());
-        if (kind == Kind.RENAME
-                && (isField
-                        ? members.has(name)
-                        : layout.classes().has(subject) && layout.classes().has(name))) {
+    /** Returns the ids of the classes that this step changes. */
+    private List<String> targetsIn(Layout layout) {
+        Stream<String> owners = layout.idsOf(owner()).stream();
+        return kind == Kind.FILL
+                ? owners.filter(id -> layout.kindOf(id).equals("class")).toList()
+                : Stream.concat(owners.filter(id -> layout.members(id).has(member())), layout.idsOf(subject).stream())
+                        .toList();
+    }
+
+    /** Fails if this step could change a class that the user does not mean, or miss one that the user means. */
+    void requireUnambiguous(Layout layout, List<Step> all) {
+        List<String> targets = targetsIn(layout);
+        if (targets.size() > 1 && !targets.stream().allMatch(id -> layout.classes().get(id).has("generic"))) {
+            throw new UnstorableException("a step names " + subject + ", which fits several classes with that name."
+                    + " Instead, convert each field or table that holds the one that you mean");
+        }
+        for (String id : kind == Kind.CONVERT ? Layout.namesIn(layout.classes()) : List.<String>of()) {
+            String inherited = Layout.nameOf(id) + "." + member();
+            for (JsonNode superclass : layout.classes().get(id).path("extends")) {
+                if (superclass.asText().equals(owner())
+                        && all.stream().noneMatch(step -> step.kind == kind && step.subject.equals(inherited))) {
+                    throw new UnstorableException("a step converts " + subject + ", but not in its subclasses. Add"
+                            + " such a step for " + inherited);
+                }
+            }
+        }
+    }
+
+    /** Returns the reasons why this step cannot change a stored layout. */
+    Stream<String> problemsWith(Layout layout) {
+        return targetsIn(layout).stream().flatMap(id -> Stream.ofNullable(problemWith(layout, id)));
+    }
+
+    private @Nullable String problemWith(Layout layout, String id) {
+        boolean isClass = Layout.nameOf(id).equals(subject);
+        boolean isField = !isClass && layout.kindOf(id).equals("class");
+        ObjectNode members = layout.members(id);
+        if (kind == Kind.RENAME && (isField ? members.has(name) : isClass && layout.classes().has(name))) {
             return "the data also has " + name + ". Rename or drop that first";
         } else if (kind == Kind.FILL && members.has(member())) {
             return "the data has this field. Convert it, or drop it first";
@@ -89,7 +118,7 @@ public record Step(
         } else if (kind == Kind.CONVERT_KEYS && !Layout.isTable(members.path(member()))) {
             return "it is no table. Use convert";
         }
-        JsonNode type = kind == Kind.FILL ? TextNode.valueOf(owner()) : members.path(member());
+        JsonNode type = kind == Kind.FILL ? TextNode.valueOf(id) : members.path(member());
         JsonNode read = Layout.isTable(type) ? type.get(positionInTable()) : type;
         return input != null && readsDoubleAsText(layout, read, new Layout(new Description("", input).json))
                 ? "it reads a double or float as a String. Use its stored type"
@@ -114,19 +143,24 @@ public record Step(
     /** Returns the layout after this step. */
     Layout after(Layout before) {
         Layout layout = before.withoutDefaults();
-        ObjectNode members = layout.members(owner());
-        if (kind == Kind.RENAME) {
-            Layout.move(members, member(), name);
-            layout.renameClass(subject, name);
-        } else if (kind == Kind.DROP) {
-            members.remove(member());
-            Layout.namesIn(layout.classes()).stream()
-                    .filter(id -> layout.kindOf(id).equals("choice"))
-                    .forEach(id -> layout.members(id).remove(subject));
-        } else if (Layout.isTable(members.path(member()))) {
-            ((ArrayNode) members.get(member())).set(positionInTable(), Layout.ANY);
-        } else if (concerns(before)) {
-            members.set(member(), Layout.ANY);
+        for (String id : targetsIn(before)) {
+            ObjectNode members = layout.members(id);
+            boolean isClass = Layout.nameOf(id).equals(subject);
+            if (isClass && kind == Kind.RENAME) {
+                layout.renameClass(id, name + id.substring(subject.length()));
+            } else if (isClass) {
+                Layout.namesIn(layout.classes()).stream()
+                        .filter(each -> layout.kindOf(each).equals("choice"))
+                        .forEach(each -> layout.members(each).remove(subject));
+            } else if (kind == Kind.RENAME) {
+                Layout.move(members, member(), name);
+            } else if (kind == Kind.DROP) {
+                members.remove(member());
+            } else if (Layout.isTable(members.path(member()))) {
+                ((ArrayNode) members.get(member())).set(positionInTable(), Layout.ANY);
+            } else {
+                members.set(member(), Layout.ANY);
+            }
         }
         return layout;
     }
@@ -148,9 +182,11 @@ public record Step(
                 && value instanceof ArrayNode option
                 && option.path(0).asText().equals(subject)) {
             option.set(0, TextNode.valueOf(name));
-        } else if (kind == Kind.RENAME && value.isTextual() && subject.equals(id + "." + value.asText())) {
+        } else if (kind == Kind.RENAME
+                && value.isTextual()
+                && subject.equals(Layout.nameOf(id) + "." + value.asText())) {
             return TextNode.valueOf(name);
-        } else if (id.equals(owner()) && value instanceof ObjectNode object) {
+        } else if (Layout.nameOf(id).equals(owner()) && value instanceof ObjectNode object) {
             change(object, before.members(id).path(member()));
         }
         return value;
