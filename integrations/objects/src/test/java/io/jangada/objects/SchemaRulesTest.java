@@ -347,4 +347,12 @@ final class SchemaRulesTest {
         assertThatThrownBy(() -> opened(times100("Line.count"), data)).hasMessageContaining("several classes");
         assertThatThrownBy(() -> opened(times100("Account.balance"), data)).hasMessageContaining("Savings.balance");
     }
+
+    @Test
+    void discardFieldsDoesNotEraseAFieldThatTheClassHas() {
+        Replicated.Builder<One.Shop> next =
+                Replicated.transactional(One.Shop::new).discardFields("Shop.nextId");
+
+        assertThatThrownBy(() -> opened(next, first(false))).hasMessageContaining("still has Shop.nextId");
+    }
 }

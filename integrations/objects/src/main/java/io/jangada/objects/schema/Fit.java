@@ -27,6 +27,7 @@ public final class Fit {
     final Schema next;
 
     final Schema stored;
+    final boolean hasSchema;
 
     /** The names of the migrations that must run before this release serves. */
     final List<String> pending;
@@ -44,6 +45,7 @@ public final class Fit {
     Fit(Schema stored, boolean hasSchema, Release release) {
         Schema own = release.schema;
         this.stored = stored;
+        this.hasSchema = hasSchema;
         this.declared = own.migrations();
         this.pending = own.migrations().keySet().stream()
                 .filter(name -> !stored.migrations().containsKey(name))

@@ -105,7 +105,14 @@ final class Rewrite {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
             Step inverse = step.inverse();
+            // In 0.7.0, discardFields has no effect on a field that its class has.
             if (step.kind() == Step.Kind.DROP
+                    && !fit.hasSchema
+                    && !step.owner().isEmpty()
+                    && layouts.stream().anyMatch(step::concerns)) {
+                throw new UnstorableException("this release still has " + step.subject() + ", whose values"
+                        + " discardFields or drop would erase. Remove that call. To replace them, use convert");
+            } else if (step.kind() == Step.Kind.DROP
                     || (step.kind() == Step.Kind.RENAME && dropped.remove(inverse.subject()))) {
                 dropped.add(step.subject());
             } else if (!found.contains(step)
