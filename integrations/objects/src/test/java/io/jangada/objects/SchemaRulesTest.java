@@ -355,4 +355,18 @@ final class SchemaRulesTest {
 
         assertThatThrownBy(() -> opened(next, first(false))).hasMessageContaining("still has Shop.nextId");
     }
+
+    static final class Texts {
+        static final class Shop {
+            String zip = "01234";
+        }
+    }
+
+    @Test
+    void aNumberIsNotReadFromAStringThatAlreadyHasTheNewType() {
+        Replicated.Builder<Texts.Shop> next = Replicated.transactional(Texts.Shop::new)
+                .migration("text", m -> m.convert("Shop.zip", Long.class, String::valueOf));
+
+        assertThat(stateOf(next, withoutSchema(Texts.Shop::new)).zip).isEqualTo("01234");
+    }
 }

@@ -219,17 +219,21 @@ public record Step(
     }
 
     private JsonNode converted(JsonNode stored, JsonNode type) {
+        // Without a schema, some rows can have the new type already. Reading them as that type decides.
+        boolean isUntyped = type.equals(Layout.ANY) && !stored.isPojo();
         Object old;
         try {
             old = read(stored);
         } catch (UnstorableException e) {
-            // Without a schema, some rows can have the new type already. Reading them as that type decides.
-            if (type.equals(Layout.ANY) && !stored.isPojo()) {
+            if (isUntyped) {
                 return stored;
             }
             throw e;
         }
-        return resultFor(old);
+        // An int or long is never stored as a string.
+        return isUntyped && stored.isTextual() && (old instanceof Long || old instanceof Integer)
+                ? stored
+                : resultFor(old);
     }
 
     private @Nullable Object read(JsonNode stored) {
