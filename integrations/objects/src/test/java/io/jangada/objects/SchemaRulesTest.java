@@ -1,9 +1,13 @@
 package io.jangada.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -368,5 +373,28 @@ final class SchemaRulesTest {
                 .migration("text", m -> m.convert("Shop.zip", Long.class, String::valueOf));
 
         assertThat(stateOf(next, withoutSchema(Texts.Shop::new)).zip).isEqualTo("01234");
+    }
+
+    record Dollars(long price) {}
+
+    record InDollars() implements Command<One.Shop, Dollars> {
+        @Override
+        public Dollars applyTo(One.Shop shop, CommandContext context) {
+            return new Dollars(1);
+        }
+    }
+
+    @Test
+    void aCallerDoesNotReadARenamedFieldOfAResultAsZero() {
+        RequestBindings codec =
+                Replicated.transactional(One.Shop::new).commands(InDollars.class).setup().model().commands;
+        Function<String, Object> read = json -> requireNonNull(
+                ObjectModel.resultOf(codec, new InDollars(), RequestCodec.Reply.RESULT.withJson(json.getBytes(UTF_8))));
+
+        assertThat(read.apply("{\"cents\":100,\"price\":1}")).isEqualTo(new Dollars(1));
+        assertThat(read.apply("{}")).isEqualTo(new Dollars(0));
+        assertThatThrownBy(() -> read.apply("{\"cents\":100}"))
+                .isInstanceOf(ResultLostException.class)
+                .hasMessageContaining("Dollars.price");
     }
 }

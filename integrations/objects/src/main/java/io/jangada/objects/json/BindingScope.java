@@ -61,7 +61,7 @@ public final class BindingScope {
     }
 
     final Use use;
-    private final @Nullable Defaults defaults;
+    final @Nullable Defaults defaults;
     private final IdentityHashMap<Object, Object> claimed = new IdentityHashMap<>(4);
     private final IdentityHashMap<Object, Unknown> unknown = new IdentityHashMap<>(2);
     private final List<Unknown> unknownInOrder = new ArrayList<>();

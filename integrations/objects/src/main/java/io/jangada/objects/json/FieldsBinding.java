@@ -180,12 +180,16 @@ final class FieldsBinding extends Binding {
             if (!parts.containsKey(field)) {
                 if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
                     throw unknownField(field, "it has a value in ");
-                } else if (in.use == BindingScope.Use.MIGRATION) {
-                    String other = parts.keySet().stream()
-                            .filter(each -> !json.has(each))
-                            .findFirst()
-                            .orElse(null);
+                }
+                String other = parts.keySet().stream()
+                        .filter(each -> !json.has(each))
+                        .findFirst()
+                        .orElse(null);
+                if (in.use == BindingScope.Use.MIGRATION) {
                     throw UnstorableException.advising(Advice.lacking(name + "." + field, other));
+                } else if (in.use == BindingScope.Use.RESULT && in.defaults == null && other != null) {
+                    // No schema covers a result, and a renamed field would read as empty.
+                    throw unknownField(field, "it lacks " + name + "." + other + ", and has ");
                 }
                 unknown.put(field, json.get(field));
             }
