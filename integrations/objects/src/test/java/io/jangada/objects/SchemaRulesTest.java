@@ -188,7 +188,7 @@ final class SchemaRulesTest {
                 "does not exist", m -> m.convert("Item.prise", Double.class, price -> 2 * price),
                 "as a String", m -> m.convert("Item.price", String.class, Double::valueOf),
                 "/ by zero", m -> m.convert("Shop.nextId", Long.class, id -> id / (id - 7)),
-                "Shop.nextId", m -> m.convert("Shop.nextId", Long.class, String::valueOf),
+                "nextId: a function", m -> m.convert("Shop.nextId", Long.class, String::valueOf),
                 "another row has it", m -> m.rename("Size.XL", "S"),
                 "cannot hold null", m -> m.convert("Shop.seats", Long.class, old -> null),
                 "has this field", m -> m.fill("Shop.nextId", () -> 1L),
@@ -396,5 +396,40 @@ final class SchemaRulesTest {
         assertThatThrownBy(() -> read.apply("{\"cents\":100}"))
                 .isInstanceOf(ResultLostException.class)
                 .hasMessageContaining("Dollars.price");
+    }
+
+    static final class Renamed {
+        static final class Site {
+            String name = "";
+            long maximum = 1;
+        }
+    }
+
+    static final class Indexed {
+        static final class Site {
+            String name = "";
+            final Map<String, Long> index = new Table<>();
+        }
+    }
+
+    @Test
+    void eachRefusalNamesAStepThatHelps() {
+        assertThatThrownBy(() -> opened(Replicated.transactional(Renamed.Site::new), stored(Five.Site::new)))
+                .hasMessageContaining("m.rename(\"Site.limit\"");
+        assertThatThrownBy(() -> opened(
+                        Replicated.transactional(Indexed.Site::new)
+                                .migration("index", m -> m.fill("Site.index", Map::of)),
+                        stored(Plain.Site::new)))
+                .hasMessageContaining("put its rows with a command");
+        assertThatThrownBy(() -> opened(two(4).migration("drop", m -> m.drop("Size.XL")), first(true)))
+                .hasMessageContaining("the data has Size.XL")
+                .hasMessageNotContaining("upgrade all members");
+        Map<String, Consumer<Migration>> wrong = Map.of(
+                "has returned a String, where a Size is needed", m -> m.convert("Item.size", String.class, old -> old),
+                "Correct that class", m -> m.convert("Shop.items", OldTags.class, old -> old));
+        wrong.forEach((problem, steps) -> assertThatThrownBy(() ->
+                        opened(Replicated.transactional(One.Shop::new).migration("wrong", steps), first(true)))
+                .hasMessageContaining(problem)
+                .hasMessageNotContaining(".migration("));
     }
 }

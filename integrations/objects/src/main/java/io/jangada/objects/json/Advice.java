@@ -22,10 +22,8 @@ public final class Advice {
 
     /** Describes a stored name that the classes lack. The other name can be its new one. */
     public static String lacking(String subject, @Nullable String other) {
-        return "the data has " + subject + ", which this release lacks. "
-                + (other == null
-                        ? "To keep it, declare it again"
-                        : "If you have renamed it, add " + rename(subject, other))
+        return "the data has " + subject + ", which this release lacks. To keep it, declare it again. If you have"
+                + " renamed it, add " + rename(subject, other == null ? "NEW_NAME" : other)
                 + ". To delete it, add " + line("drop", subject);
     }
 

@@ -51,6 +51,12 @@ public abstract class Binding {
                 + ". If it is new, upgrade all members. Otherwise register it with commands, queries or onEvent");
     }
 
+    /** Returns the error for a stored enum value or subtype that the classes of a starting release lack. */
+    static UnstorableException inUse(String name) {
+        return UnstorableException.advising("the data has " + name + ", which this release lacks. Declare it again,"
+                + " or add " + Advice.rename(name, "NEW_NAME") + ". To drop it, first convert the fields that hold it");
+    }
+
     /** An immutable value of Java. A number is read as any type of number that holds it exactly. */
     static final class OfScalar extends Binding {
         private final Scalar shape;
@@ -143,6 +149,9 @@ public abstract class Binding {
 
         @Override
         Object read(JsonNode json, BindingScope in) {
+            if (in.use == BindingScope.Use.MIGRATION && json.isTextual() && !values.containsKey(json.asText())) {
+                throw inUse(label + "." + json.asText());
+            }
             return valueOf(json.asText());
         }
 
@@ -262,7 +271,7 @@ public abstract class Binding {
             String name = json.get(0).asText();
             Binding option = options.get(name);
             if (option == null) {
-                throw unknown("the " + kind + " " + name);
+                throw in.use == BindingScope.Use.MIGRATION ? inUse(name) : unknown("the " + kind + " " + name);
             }
             return requireNonNull(in.readPart(option, json.get(1), step(name)));
         }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.POJONode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -152,7 +153,7 @@ public final class BindingScope {
             if (++depth > MAX_DEPTH) {
                 throw tooDeep();
             } else if (value instanceof POJONode migrated && !(binding instanceof Binding.OfTable)) {
-                return migrated.getPojo();
+                return resultOf(binding, migrated.getPojo());
             }
             binding.require(!value.isNull() || !binding.type.isPrimitive());
             return value.isNull() ? null : binding.read(value, this);
@@ -163,6 +164,18 @@ public final class BindingScope {
                     .in(path);
         } finally {
             depth--;
+        }
+    }
+
+    /** Returns the result of a migration's function as a value of this type. An array widens it as a field would. */
+    private static Object resultOf(Binding binding, Object result) {
+        Object slot = Array.newInstance(binding.type, 1);
+        try {
+            Array.set(slot, 0, result);
+            return Array.get(slot, 0);
+        } catch (IllegalArgumentException e) {
+            throw UnstorableException.advising("a function has returned a " + result.getClass().getSimpleName()
+                    + ", where a " + binding.type.getSimpleName() + " is needed. Correct it");
         }
     }
 

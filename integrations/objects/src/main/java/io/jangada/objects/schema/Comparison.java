@@ -62,7 +62,7 @@ final class Comparison {
     /** Returns false if the field that has these types needs a conversion. */
     private boolean fits(JsonNode from, JsonNode to, boolean isKey) {
         if (from.equals(Layout.ANY)) {
-            return !Layout.isTable(to);
+            return true;
         } else if (from.isArray() || to.isArray()) {
             return from.path(0).equals(to.path(0))
                     && IntStream.range(1, from.size()).allMatch(i -> fits(from.get(i), to.get(i), false));
@@ -160,7 +160,10 @@ final class Comparison {
 
     private void compareField(String method, String field, JsonNode from, JsonNode to, boolean isKey) {
         narrows = false;
-        if (!fits(from, to, isKey)) {
+        if (from.equals(Layout.ANY) && Layout.isTable(to)) {
+            conflicts.add("a step cannot compute the table " + field + ". Add the table without a step, and put its"
+                    + " rows with a command");
+        } else if (!fits(from, to, isKey)) {
             String old = stored.classes().has(from.asText()) ? "OLD_CLASS" : simpleName(from.asText());
             String advice = from.isArray()
                     ? "Rename it, fill the new field from it, and drop it, in one migration"

@@ -237,8 +237,15 @@ public record Step(
     }
 
     private @Nullable Object read(JsonNode stored) {
-        return new BindingScope(BindingScope.Use.RESULT, Defaults.NONE)
-                .readPart(requireNonNull(input), stored, "the input for " + subject);
+        try {
+            return new BindingScope(BindingScope.Use.RESULT, Defaults.NONE).readPart(requireNonNull(input), stored, "");
+        } catch (UnstorableException e) {
+            String fields = stored.isObject() ? ", which has the fields " + Layout.namesIn(stored) : "";
+            throw new UnstorableException(
+                    "the class that the step for " + subject + " names cannot hold the stored value" + fields
+                            + ". Correct that class",
+                    e);
+        }
     }
 
     private JsonNode resultFor(@Nullable Object old) {
