@@ -353,7 +353,8 @@ public final class Replicated<S> implements AutoCloseable {
             OutcomeMachine machine = new OutcomeMachine();
             ExecutorService threads = Surroundings.newThreads();
             Surroundings plain = Surroundings.on(threads);
-            var node = MovingNode.start(machine, setup.model().forFormatOne(bounds.stateBytes()), nodeSettings, options.deadline(), plain);
+            var node = MovingNode.start(
+                    machine, setup.model().forFormatOne(bounds.stateBytes()), nodeSettings, options.deadline(), plain);
             Surroundings surroundings = GuardedTasks.around(plain, node, machine);
             return new RunningObject<>(new ObjectMember<>(node, machine, setup, surroundings, node), threads);
         }

@@ -1,9 +1,13 @@
 package io.jangada.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.outcome.ObjectVersion;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,7 +188,7 @@ final class SchemaRulesTest {
                 "does not exist", m -> m.convert("Item.prise", Double.class, price -> 2 * price),
                 "as a String", m -> m.convert("Item.price", String.class, Double::valueOf),
                 "/ by zero", m -> m.convert("Shop.nextId", Long.class, id -> id / (id - 7)),
-                "Shop.nextId", m -> m.convert("Shop.nextId", Long.class, String::valueOf),
+                "nextId: a function", m -> m.convert("Shop.nextId", Long.class, String::valueOf),
                 "another row has it", m -> m.rename("Size.XL", "S"),
                 "cannot hold null", m -> m.convert("Shop.seats", Long.class, old -> null),
                 "has this field", m -> m.fill("Shop.nextId", () -> 1L),
@@ -302,5 +307,132 @@ final class SchemaRulesTest {
         Files.writeString(file, "<<<<<<< HEAD");
         assertThatThrownBy(() -> ObjectSchema.of(two(-1)).assertUpgradeFrom(file))
                 .hasMessageContaining("ObjectSchema.write");
+    }
+
+    static final class Uses {
+        record Priced<T>(T item, long price) {}
+
+        static final class Cart {
+            record Line(long count) {}
+        }
+
+        static final class Order {
+            record Line(long count, long tax) {}
+        }
+
+        static class Account {
+            long balance = 1;
+        }
+
+        static final class Savings extends Account {}
+
+        static final class Store {
+            Priced<String> named = new Priced<>("tea", 1);
+            Priced<Long> numbered = new Priced<>(7L, 2);
+            Cart.Line wanted = new Cart.Line(1);
+            Order.Line ordered = new Order.Line(2, 3);
+            Account account = new Account();
+            Savings savings = new Savings();
+        }
+    }
+
+    private static Replicated.Builder<Uses.Store> times100(String... fields) {
+        return Replicated.transactional(Uses.Store::new)
+                .migration("cents", m -> List.of(fields).forEach(each -> m.convert(each, Long.class, x -> 100 * x)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStepReachesAllValuesOfItsFieldOrIsRefused(boolean hasSchema) {
+        TableSet data = hasSchema ? stored(Uses.Store::new) : withoutSchema(Uses.Store::new);
+        Uses.Store store = stateOf(times100("Priced.price", "Line.tax", "Account.balance", "Savings.balance"), data);
+
+        assertThat(List.of(store.named.price, store.numbered.price, store.ordered.tax, store.savings.balance))
+                .containsExactly(100L, 200L, 300L, 100L);
+        assertThatThrownBy(() -> opened(times100("Line.count"), data)).hasMessageContaining("several classes");
+        assertThatThrownBy(() -> opened(times100("Account.balance"), data)).hasMessageContaining("Savings.balance");
+    }
+
+    @Test
+    void discardFieldsDoesNotEraseAFieldThatTheClassHas() {
+        Replicated.Builder<One.Shop> next =
+                Replicated.transactional(One.Shop::new).discardFields("Shop.nextId");
+
+        assertThatThrownBy(() -> opened(next, first(false))).hasMessageContaining("still has Shop.nextId");
+    }
+
+    static final class Texts {
+        static final class Shop {
+            String zip = "01234";
+        }
+    }
+
+    @Test
+    void aNumberIsNotReadFromAStringThatAlreadyHasTheNewType() {
+        Replicated.Builder<Texts.Shop> next = Replicated.transactional(Texts.Shop::new)
+                .migration("text", m -> m.convert("Shop.zip", Long.class, String::valueOf));
+
+        assertThat(stateOf(next, withoutSchema(Texts.Shop::new)).zip).isEqualTo("01234");
+    }
+
+    record Dollars(long price) {}
+
+    record InDollars() implements Command<One.Shop, Dollars> {
+        @Override
+        public Dollars applyTo(One.Shop shop, CommandContext context) {
+            return new Dollars(1);
+        }
+    }
+
+    @Test
+    void aCallerDoesNotReadARenamedFieldOfAResultAsZero() {
+        RequestBindings codec = Replicated.transactional(One.Shop::new)
+                .commands(InDollars.class)
+                .setup()
+                .model()
+                .commands;
+        Function<String, Object> read = json -> requireNonNull(
+                ObjectModel.resultOf(codec, new InDollars(), RequestCodec.Reply.RESULT.withJson(json.getBytes(UTF_8))));
+
+        assertThat(read.apply("{\"cents\":100,\"price\":1}")).isEqualTo(new Dollars(1));
+        assertThat(read.apply("{}")).isEqualTo(new Dollars(0));
+        assertThatThrownBy(() -> read.apply("{\"cents\":100}"))
+                .isInstanceOf(ResultLostException.class)
+                .hasMessageContaining("Dollars.price");
+    }
+
+    static final class Renamed {
+        static final class Site {
+            String name = "";
+            long maximum = 1;
+        }
+    }
+
+    static final class Indexed {
+        static final class Site {
+            String name = "";
+            final Map<String, Long> index = new Table<>();
+        }
+    }
+
+    @Test
+    void eachRefusalNamesAStepThatHelps() {
+        assertThatThrownBy(() -> opened(Replicated.transactional(Renamed.Site::new), stored(Five.Site::new)))
+                .hasMessageContaining("m.rename(\"Site.limit\"");
+        assertThatThrownBy(() -> opened(
+                        Replicated.transactional(Indexed.Site::new)
+                                .migration("index", m -> m.fill("Site.index", Map::of)),
+                        stored(Plain.Site::new)))
+                .hasMessageContaining("put its rows with a command");
+        assertThatThrownBy(() -> opened(two(4).migration("drop", m -> m.drop("Size.XL")), first(true)))
+                .hasMessageContaining("the data has Size.XL")
+                .hasMessageNotContaining("upgrade all members");
+        Map<String, Consumer<Migration>> wrong = Map.of(
+                "has returned a String, where a Size is needed", m -> m.convert("Item.size", String.class, old -> old),
+                "Correct that class", m -> m.convert("Shop.items", OldTags.class, old -> old));
+        wrong.forEach((problem, steps) -> assertThatThrownBy(
+                        () -> opened(Replicated.transactional(One.Shop::new).migration("wrong", steps), first(true)))
+                .hasMessageContaining(problem)
+                .hasMessageNotContaining(".migration("));
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.objects.schema;
 
+import static io.jangada.objects.schema.Layout.nameOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Advice;
@@ -60,7 +62,7 @@ final class Comparison {
     /** Returns false if the field that has these types needs a conversion. */
     private boolean fits(JsonNode from, JsonNode to, boolean isKey) {
         if (from.equals(Layout.ANY)) {
-            return !Layout.isTable(to);
+            return true;
         } else if (from.isArray() || to.isArray()) {
             return from.path(0).equals(to.path(0))
                     && IntStream.range(1, from.size()).allMatch(i -> fits(from.get(i), to.get(i), false));
@@ -76,7 +78,7 @@ final class Comparison {
             if (own.classes().has(nameOf(id)) || stored.classes().has(nameOf(ownId))) {
                 return false;
             }
-            renamed.add("the class " + id + " has another name. Add " + Advice.rename(id, ownId)
+            renamed.add("the class " + nameOf(id) + " has another name. Add " + Advice.rename(nameOf(id), nameOf(ownId))
                     + " before the other steps");
         }
         if (visited.add(List.of(id, ownId, isKey))) {
@@ -119,15 +121,15 @@ final class Comparison {
         Layout.namesIn(stored.defaults(id))
                 .forEach(name -> setDefault(ownId, name, stored.defaults(id).get(name)));
         for (String name : Layout.namesIn(before)) {
+            String field = isChoice ? name : nameOf(id) + "." + name;
             if (!after.has(name)) {
                 String other = added.stream()
                         .filter(each -> isChoice || after.get(each).equals(before.get(name)))
                         .findFirst()
                         .orElse(null);
                 added.remove(other);
-                lacking.add(Advice.lacking(isChoice ? name : id + "." + name, other));
+                lacking.add(Advice.lacking(field, other));
             } else if (Layout.isTable(before.get(name)) && Layout.isTable(after.get(name))) {
-                String field = id + "." + name;
                 compareField(
                         "convertKeys",
                         field,
@@ -141,7 +143,7 @@ final class Comparison {
                         after.get(name).get(2),
                         false);
             } else {
-                compareField("convert", isChoice ? name : id + "." + name, before.get(name), after.get(name), isKey);
+                compareField("convert", field, before.get(name), after.get(name), isKey);
             }
         }
         for (String name : own.kindOf(ownId).equals("class") ? added : List.<String>of()) {
@@ -152,14 +154,17 @@ final class Comparison {
                 conflicts.add("the constructor puts other rows into " + ownId + "." + name + " in each call. Put them"
                         + " with a command");
             } else {
-                conflicts.add(Advice.noDefault(ownId + "." + name));
+                conflicts.add(Advice.noDefault(nameOf(ownId) + "." + name));
             }
         }
     }
 
     private void compareField(String method, String field, JsonNode from, JsonNode to, boolean isKey) {
         narrows = false;
-        if (!fits(from, to, isKey)) {
+        if (from.equals(Layout.ANY) && Layout.isTable(to)) {
+            conflicts.add("a step cannot compute the table " + field + ". Add the table without a step, and put its"
+                    + " rows with a command");
+        } else if (!fits(from, to, isKey)) {
             String old = stored.classes().has(from.asText()) ? "OLD_CLASS" : simpleName(from.asText());
             String advice = from.isArray()
                     ? "Rename it, fill the new field from it, and drop it, in one migration"
@@ -175,10 +180,6 @@ final class Comparison {
             ObjectNode owner = (ObjectNode) layout.classes().get(ownId);
             (owner.get("defaults") instanceof ObjectNode all ? all : owner.putObject("defaults")).set(field, value);
         }
-    }
-
-    private static String nameOf(String id) {
-        return id.replaceFirst("#\\d+$", "");
     }
 
     /** Returns the name of a simple type without its package, and that of the wrapper for a primitive. */

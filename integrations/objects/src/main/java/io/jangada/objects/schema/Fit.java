@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,6 +27,7 @@ public final class Fit {
     final Schema next;
 
     final Schema stored;
+    final boolean hasSchema;
 
     /** The names of the migrations that must run before this release serves. */
     final List<String> pending;
@@ -45,6 +45,7 @@ public final class Fit {
     Fit(Schema stored, boolean hasSchema, Release release) {
         Schema own = release.schema;
         this.stored = stored;
+        this.hasSchema = hasSchema;
         this.declared = own.migrations();
         this.pending = own.migrations().keySet().stream()
                 .filter(name -> !stored.migrations().containsKey(name))
@@ -77,9 +78,7 @@ public final class Fit {
         List<Layout> layouts = new ArrayList<>(stored.layouts().values());
         for (Step step : release.stepsOf(pending)) {
             layouts.stream()
-                    .filter(step::concerns)
-                    .map(step::problemWith)
-                    .filter(Objects::nonNull)
+                    .flatMap(step::problemsWith)
                     .forEach(problem -> problems.add("a step cannot change " + step.subject() + ": " + problem));
             layouts.replaceAll(step::after);
         }

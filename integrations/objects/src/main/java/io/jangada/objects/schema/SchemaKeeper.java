@@ -412,6 +412,10 @@ public final class SchemaKeeper {
                 .forEach(peer -> all.put(peer.node(), Standing.SILENT));
         reports.forEach((id, report) -> all.put(id, Standing.valueOf(new String(report, UTF_8))));
         all.put(node.status().raft().self(), standing());
+        // A witness has no classes. It completes the majority for a migration only if no member can serve without it.
+        List<NodeId> witnesses = all.keySet().stream().filter(this::isWitness).toList();
+        witnesses.forEach(all::remove);
+        witnesses.forEach(id -> all.put(id, all.containsValue(Standing.SERVES) ? Standing.REFUSES : Standing.WAITS));
         return all;
     }
 
@@ -456,7 +460,9 @@ public final class SchemaKeeper {
             backup = services.backUpBeforeReplacing() + " on member "
                     + node.status().raft().self();
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
+            // Retries would stop all commands, although another member may be able to serve or to migrate.
+            fail(version.data(), "The migrations need a backup. Correct this, and restart the member: " + e, e);
+            return CompletableFuture.completedFuture(null);
         }
         LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
         return current.writer

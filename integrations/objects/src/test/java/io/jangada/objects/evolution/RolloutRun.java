@@ -232,9 +232,10 @@ final class RolloutRun {
     /** Returns whether a release lacks stored fields, and no release with its fields has run. It is no rollback. */
     private boolean removesFields(DrawnRelease next, DrawnRelease latest) {
         return next.number < latest.number
-                && haveStarted.stream().noneMatch(each -> Stream.of("State", "Item", "Part")
-                        .allMatch(owner ->
-                                each.members(owner).keySet().equals(next.members(owner).keySet())));
+                && haveStarted.stream()
+                        .noneMatch(each -> Stream.of("State", "Item", "Part").allMatch(owner -> each.members(owner)
+                                .keySet()
+                                .equals(next.members(owner).keySet())));
     }
 
     private void rollOut(Build build) {
@@ -564,14 +565,15 @@ final class RolloutRun {
         }
 
         private void dropEvent() {
-            var unused = replica.pendingEvents(1).thenAccept(events -> events.forEach(event -> {
-                JsonNode json = BindingScope.parse(event.json().getBytes(UTF_8), 0);
-                model.mayLose(json.path(1).path("token").asInt());
-                replica.dropEvent(event.id()).thenRun(() -> {
-                    note("event dropped in a migration", event.id());
-                    droppedEvents.add(event.id());
-                });
-            }));
+            var unused = replica.pendingEvents(1)
+                    .thenAccept(events -> events.forEach(event -> {
+                        JsonNode json = BindingScope.parse(event.json().getBytes(UTF_8), 0);
+                        model.mayLose(json.path(1).path("token").asInt());
+                        replica.dropEvent(event.id()).thenRun(() -> {
+                            note("event dropped in a migration", event.id());
+                            droppedEvents.add(event.id());
+                        });
+                    }));
         }
 
         private DrawnRelease serving() {

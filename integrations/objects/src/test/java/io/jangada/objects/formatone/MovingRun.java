@@ -209,7 +209,8 @@ final class MovingRun {
         }
         assertThat(result)
                 .as(() -> members.stream()
-                        .map(each -> each.replica.node().status() + " " + each.replica.node().progress())
+                        .map(each -> each.replica.node().status() + " "
+                                + each.replica.node().progress())
                         .collect(joining("\n")))
                 .isCompleted();
         return result.join();

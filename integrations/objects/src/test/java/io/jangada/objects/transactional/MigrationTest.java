@@ -7,22 +7,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.StoreFactory;
+import io.jangada.api.Witness;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.ObjectSchema;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -147,8 +164,8 @@ final class MigrationTest {
 
     @Test
     void aMigrationDoesNotTakeTheReserveOfTheState() throws IOException {
-        Replicated.Builder<One.Site> padded = one().migration(
-                        "pad", m -> m.convert("User.name", String.class, name -> "x".repeat(8_000)));
+        Replicated.Builder<One.Site> padded =
+                one().migration("pad", m -> m.convert("User.name", String.class, name -> "x".repeat(8_000)));
         try (ObjectGroup alone = new ObjectGroup(1)) {
             alone.start(0, one()).execute(new One.Add(0)).join();
 
@@ -159,6 +176,105 @@ final class MigrationTest {
                             .join()
                             .name())
                     .isEqualTo("user 100");
+        }
+    }
+
+    static final class Counter {
+        long value = 1;
+    }
+
+    record Read() implements Command<Counter, Long> {
+        @Override
+        public Long applyTo(Counter counter, CommandContext context) {
+            return counter.value;
+        }
+    }
+
+    private static Replicated.Builder<Counter> counter() {
+        return Replicated.transactional(Counter::new).commands(Read.class);
+    }
+
+    private static Replicated.Builder<Counter> inCents() {
+        return counter().migration("cents", m -> m.convert("Counter.value", Long.class, value -> 100 * value));
+    }
+
+    @Test
+    @Tag("release")
+    void aFullMemberAndAWitnessRunAMigration() throws IOException {
+        Membership members = Membership.ofVoters(Map.of(
+                NodeId.of(1), group.info(1),
+                NodeId.of(2), group.info(2),
+                NodeId.of(3), MemberInfo.witnessAt(group.address(3))));
+        group.start(group.node(3, new Witness<String>()).membership(members));
+        Replicated<Counter> first = startWithId(1, members, counter());
+        Replicated<Counter> second = startWithId(2, members, counter());
+        first.execute(new Read()).join();
+        first.close();
+
+        Replicated<Counter> upgraded = startWithId(1, members, inCents());
+        assertThat(upgraded.execute(new Read()).join()).isEqualTo(1);
+        second.close();
+        assertThat(upgraded.read(counter -> counter.value).join()).isEqualTo(100);
+    }
+
+    private Replicated<Counter> startWithId(int id, Membership members, Replicated.Builder<Counter> builder)
+            throws IOException {
+        return group.own(builder.directory(group.path("n" + id))
+                .node(node -> group.connect(node).self(id, group.address(id)).membership(members))
+                .start());
+    }
+
+    /** Returns the snapshots of one member, whose folder for backups does not exist. */
+    private StoreFactory<SnapshotStore> withoutBackups() {
+        AtomicReference<SegmentedLog> log = new AtomicReference<>();
+        return owner -> {
+            if (log.get() == null) {
+                LogIdentity identity = new LogIdentity(owner.cluster(), owner.node());
+                LogOptions small = LogOptions.DEFAULT.withSegmentBytes(64 << 10);
+                log.set(SegmentedLog.open(new MemoryDisk(), identity, small));
+            }
+            SnapshotStore store = SnapshotFiles.open(requireNonNull(log.get()), SnapshotOptions.DEFAULT);
+            InvocationHandler handler =
+                    (proxy, method, arguments) -> method.getName().equals("workFolder")
+                            ? Optional.of(group.path("absent").resolve("folder"))
+                            : method.invoke(store, arguments);
+            return (SnapshotStore)
+                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, handler);
+        };
+    }
+
+    @Test
+    @Tag("release")
+    void thePreviousReleaseServesIfNoBackupCanBeWritten() throws IOException {
+        List<StoreFactory<SnapshotStore>> stores = List.of(withoutBackups(), withoutBackups());
+        Replicated<Counter> old = group.start(2, counter());
+        for (int number : List.of(0, 1)) {
+            group.start(number, counter().node(node -> node.snapshotStore(stores.get(number))));
+        }
+        old.execute(new Read()).join();
+        for (int number : List.of(0, 1)) {
+            group.start(number, inCents().node(node -> node.snapshotStore(stores.get(number))));
+        }
+
+        CompletableFuture<Object> refusal = CompletableFuture.anyOf(
+                group.member(0).read(counter -> 0), group.member(1).read(counter -> 0));
+        assertThat(failureOf(refusal)).hasMessageContaining("need a backup");
+        assertThat(old.execute(new Read()).join()).isEqualTo(1);
+    }
+
+    @Test
+    void aFunctionThatThrowsAnErrorLeavesNoNodeRunning() throws IOException {
+        try (ObjectGroup single = new ObjectGroup(1)) {
+            single.start(0, counter()).execute(new Read()).join();
+            Replicated.Builder<Counter> greedy = counter()
+                    .migration(
+                            "greedy",
+                            m -> m.convert("Counter.value", Long.class, value -> {
+                                throw new OutOfMemoryError("planned");
+                            }));
+
+            assertThatThrownBy(() -> single.start(0, greedy)).hasMessage("planned");
+            assertThat(single.start(0, counter()).execute(new Read()).join()).isEqualTo(1);
         }
     }
 }
