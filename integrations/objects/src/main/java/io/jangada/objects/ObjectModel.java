@@ -24,7 +24,7 @@ import io.jangada.objects.outcome.TimerRows;
 import io.jangada.objects.outcome.UserCall;
 import io.jangada.objects.schema.Fit;
 import io.jangada.objects.schema.Release;
-import io.jangada.objects.schema.SchemaKeeper;
+import io.jangada.objects.schema.SchemaOffer;
 import io.jangada.objects.schema.Step;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -135,7 +135,8 @@ final class ObjectModel<S> {
     NewClasses forFormatOne(long maxStateBytes) {
         Fit fit = release.forReading(TableSet.EMPTY);
         Set<String> migrations = new TreeSet<>(steps.keySet());
-        migrations.removeIf(name -> steps.get(name).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
+        migrations.removeIf(
+                name -> requireNonNull(steps.get(name)).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
         return new NewClasses(
                 state,
                 initial,
@@ -194,7 +195,7 @@ final class ObjectModel<S> {
     CommandEffect run(byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
         RUNNING.set(this);
         try {
-            List<TableSet.Change> offered = SchemaKeeper.changesOfOffer(request, call.data);
+            List<TableSet.Change> offered = SchemaOffer.changesOf(request, call.data);
             if (offered != null) {
                 return new CommandEffect(RequestCodec.Reply.RESULT.withText(""), offered, List.of());
             }

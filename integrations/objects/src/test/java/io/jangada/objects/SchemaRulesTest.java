@@ -202,6 +202,17 @@ final class SchemaRulesTest {
                 .hasMessageContaining("names no stored field");
     }
 
+    /** The function could return the unit of either release. */
+    @Test
+    void aConversionInsideTheResultOfAPendingStepIsRefused() {
+        Replicated.Builder<Two.Shop> later =
+                two(-1).migration("millis", m -> m.convert("Credit.cents", Long.class, cents -> 10 * cents));
+
+        assertThatThrownBy(() -> opened(later, first(true))).hasMessageContaining("First run a release");
+        assertThat(stateOf(later, opened(two(-1), first(true))).credits.values())
+                .containsExactly(new Two.Credit(50));
+    }
+
     static final class Plain {
         static final class Site {
             String name = "";

@@ -3,8 +3,10 @@ package io.jangada.objects.formatone;
 import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.UpgradeHold;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.OutcomeMachine;
+import io.jangada.objects.outcome.TableSet;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import java.io.BufferedInputStream;
@@ -20,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Passes all calls to an {@link OldLog} while the group has format 1, until the leader's pieces replace that. */
-final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> {
+final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> implements UpgradeHold {
     private static final byte PIECE = 'M';
     private static final int PIECE_HEADER_BYTES = 2 + 2 * Integer.BYTES;
     private static final int REQUEST_START = SessionCommand.EXECUTE_HEADER_BYTES;
@@ -73,6 +75,13 @@ final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The leader stores the schema after the classes have passed their check. Format 1 has a copy of its folder. */
+    @Override
+    public boolean holdsUpgrade() {
+        return moved.isDone()
+                && machine.version().data().table(TableSet.SCHEMA).rows().isEmpty();
     }
 
     void holdCalls() {

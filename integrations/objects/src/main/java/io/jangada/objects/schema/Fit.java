@@ -57,7 +57,7 @@ public final class Fit {
                 next.layouts().putAll(stored.layouts());
                 next.known().addAll(stored.known());
             }
-            Map<String, Layout> migrated = hasSchema ? migrated(release) : stored.layouts();
+            Map<String, Layout> migrated = migrated(release);
             own.layouts().forEach((key, layout) -> compare(migrated.get(key), layout, release));
         }
         this.isStored = hasSchema && next.equals(stored);
@@ -76,13 +76,16 @@ public final class Fit {
 
     private Map<String, Layout> migrated(Release release) {
         List<Layout> layouts = new ArrayList<>(stored.layouts().values());
-        for (Step step : release.stepsOf(pending)) {
+        List<Step> steps = release.stepsOf(pending);
+        for (Step step : steps) {
+            layouts.forEach(layout -> step.findAmbiguity(layout, steps, problems));
             layouts.stream()
+                    .filter(layout -> hasSchema)
                     .flatMap(step::problemsWith)
                     .forEach(problem -> problems.add("a step cannot change " + step.subject() + ": " + problem));
             layouts.replaceAll(step::after);
         }
-        return Schema.byKey(layouts);
+        return hasSchema ? Schema.byKey(layouts) : stored.layouts();
     }
 
     private void compare(@Nullable Layout before, Layout own, Release release) {

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.BindingScope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.StreamSupport;
 
 /**
  * The classes of the state, of one event or of one command, as a {@link io.jangada.objects.json.Description} writes
@@ -86,6 +88,13 @@ record Layout(ObjectNode json) {
 
     static boolean isTable(JsonNode type) {
         return type.path(0).asText().equals("Table");
+    }
+
+    /** Returns whether a value of a type can contain an object of the class with this name. */
+    boolean reaches(JsonNode type, String name, Set<String> visited) {
+        JsonNode parts = type.isArray() || !visited.add(type.asText()) ? type : members(type.asText());
+        return nameOf(type.asText()).equals(name)
+                || StreamSupport.stream(parts.spliterator(), false).anyMatch(part -> reaches(part, name, visited));
     }
 
     /** Replaces each value of a class in a stored value, the inner ones first. It skips the results of steps. */

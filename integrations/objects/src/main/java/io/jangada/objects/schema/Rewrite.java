@@ -93,7 +93,6 @@ final class Rewrite {
         Set<Step> found = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Layout> layouts = new ArrayList<>(fit.stored.layouts().values());
         for (Step step : steps) {
-            layouts.forEach(layout -> step.requireUnambiguous(layout, steps));
             if (step.kind() == Step.Kind.DROP || layouts.stream().anyMatch(step::concerns)) {
                 found.add(step);
             }
@@ -103,6 +102,7 @@ final class Rewrite {
         layouts.replaceAll(Layout::withoutDefaults);
         // The release has no layout of a class that a later step drops.
         Set<String> dropped = new HashSet<>();
+        List<Step> inPlace = new ArrayList<>();
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
             Step inverse = step.inverse();
@@ -120,6 +120,18 @@ final class Rewrite {
                     && !dropped.contains(step.owner())
                     && layouts.stream().noneMatch(inverse::concerns)) {
                 throw new UnstorableException("a step names " + step.subject() + ", which does not exist. Correct it");
+            }
+            for (Layout layout : layouts) {
+                for (Step later : inPlace) {
+                    if (step.creates(later.owner(), layout)) {
+                        throw new UnstorableException("it is unclear whether the step for " + later.subject()
+                                + " must convert the results for " + step.subject() + ". First run a release whose"
+                                + " migrations end with the step for " + step.subject());
+                    }
+                }
+            }
+            if (layouts.stream().anyMatch(step::keepsType)) {
+                inPlace.add(step);
             }
             layouts.replaceAll(inverse::after);
         }

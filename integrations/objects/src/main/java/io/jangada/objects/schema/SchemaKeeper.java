@@ -30,8 +30,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,9 +50,6 @@ public final class SchemaKeeper {
     private static final Duration SURVEY = Duration.ofSeconds(1);
     private static final Duration TRANSFER = Duration.ofSeconds(3);
     private static final long PAUSE_NANOS = 100_000_000;
-
-    /** Starts the request with which a follower offers its schema. Remote clients cannot send this letter. */
-    private static final String OFFER = "2L#";
 
     /** The report of a member. The names are sent. A leader that cannot serve prefers a successor with an early one. */
     private enum Standing {
@@ -206,8 +203,7 @@ public final class SchemaKeeper {
                         timeLimit.toNanos(),
                         () -> result.completeExceptionally(new ReadTimeoutException(
                                 "This member serves after the leader has stored its schema or run its migrations,"
-                                        + " and that has not"
-                                        + " happened in " + timeLimit.toMillis()
+                                        + " and that has not happened in " + timeLimit.toMillis()
                                         + " ms. Upgrade the other members, and try again")));
         await(result, waits);
         return result;
@@ -382,7 +378,7 @@ public final class SchemaKeeper {
     /** Asks the leader to replace the schema. The keeper does not wait, because this member can become the leader. */
     private void offer(TableSet data, Fit fit) {
         if (!node.status().raft().leads() && !offering.get()) {
-            byte[] request = SchemaOffer.request(OFFER, fit.next, data, member.initialChanges(data));
+            byte[] request = SchemaOffer.request(fit.next, data, member.initialChanges(data));
             offering.set(true);
             member.submit(request).whenComplete((accepted, why) -> {
                 declined = Boolean.FALSE.equals(accepted) ? fit : null;
@@ -393,20 +389,9 @@ public final class SchemaKeeper {
         }
     }
 
-    /** Returns the changes for the request of a follower, or null if it is an ordinary command. */
-    public static @Nullable List<TableSet.Change> changesOfOffer(byte[] request, TableSet data) {
-        if (request.length < OFFER.length() || request[1] != OFFER.charAt(1) || request[2] != OFFER.charAt(2)) {
-            return null;
-        }
-        byte[] start = (OFFER + Schema.checksumOf(Schema.rowIn(data))).getBytes(UTF_8);
-        return Arrays.mismatch(request, start) == start.length
-                ? SchemaOffer.changes(Arrays.copyOfRange(request, start.length, request.length), data)
-                : List.of();
-    }
-
     /** Returns the standings of the members that answer, and on the leader also of those that are reachable. */
-    private SortedMap<NodeId, Standing> standingsOf(Map<NodeId, byte[]> reports) {
-        SortedMap<NodeId, Standing> all = new TreeMap<>();
+    private NavigableMap<NodeId, Standing> standingsOf(Map<NodeId, byte[]> reports) {
+        NavigableMap<NodeId, Standing> all = new TreeMap<>();
         node.progress().stream()
                 .filter(peer -> peer.unheardForNanos() < SURVEY.toNanos())
                 .forEach(peer -> all.put(peer.node(), Standing.SILENT));
@@ -419,7 +404,7 @@ public final class SchemaKeeper {
         return all;
     }
 
-    private CompletableFuture<Boolean> act(SortedMap<NodeId, Standing> standings) {
+    private CompletableFuture<Boolean> act(NavigableMap<NodeId, Standing> standings) {
         RaftStatus status = node.status().raft();
         Membership members = status.currentMembership();
         Standing own = standing();

@@ -11,19 +11,24 @@ import io.jangada.objects.outcome.TableSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The additions of a follower, which a leader without its classes stores: the schema, and the rows of new tables. */
-final class SchemaOffer {
+public final class SchemaOffer {
+    /** Starts such a request. Remote clients cannot send this letter, and no JSON starts with the last character. */
+    private static final String START = "2L#";
+
     private SchemaOffer() {}
 
     /** Returns the request. The initial changes are those of a command that does nothing. */
-    static byte[] request(String start, Schema schema, TableSet data, List<TableSet.Change> initial) {
+    static byte[] request(Schema schema, TableSet data, List<TableSet.Change> initial) {
         ObjectNode offer = schema.json();
         ArrayNode rows = offer.putArray("rows");
         initial.forEach(row ->
                 rows.addArray().add(row.table()).add(row.key()).add(new String(requireNonNull(row.value()), UTF_8)));
-        return (start + Schema.checksumOf(Schema.rowIn(data)) + new String(bytesOf(offer), UTF_8)).getBytes(UTF_8);
+        return (START + Schema.checksumOf(Schema.rowIn(data)) + new String(bytesOf(offer), UTF_8)).getBytes(UTF_8);
     }
 
     /** Unlike {@code toString}, this keeps a lone surrogate. */
@@ -35,8 +40,19 @@ final class SchemaOffer {
         }
     }
 
+    /** Returns the changes for an offer, or null if the request is a command. A changed schema leaves none. */
+    public static @Nullable List<TableSet.Change> changesOf(byte[] request, TableSet data) {
+        if (request.length < START.length() || request[1] != START.charAt(1) || request[2] != START.charAt(2)) {
+            return null;
+        }
+        byte[] start = (START + Schema.checksumOf(Schema.rowIn(data))).getBytes(UTF_8);
+        return Arrays.mismatch(request, start) == start.length
+                ? changes(Arrays.copyOfRange(request, start.length, request.length), data)
+                : List.of();
+    }
+
     /** Commands may have run since the offer, so it only adds the fields and tables that the state lacks. */
-    static List<TableSet.Change> changes(byte[] offer, TableSet data) {
+    private static List<TableSet.Change> changes(byte[] offer, TableSet data) {
         List<TableSet.Change> changes =
                 new ArrayList<>(List.of(Schema.read(offer).asChange()));
         byte[] root = requireNonNull(data.table(TableSet.ROOT).rows().get(""));

@@ -13,6 +13,7 @@ import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -81,12 +82,12 @@ public record Step(
                         .toList();
     }
 
-    /** Fails if this step could change a class that the user does not mean, or miss one that the user means. */
-    void requireUnambiguous(Layout layout, List<Step> all) {
+    /** Adds a problem if this step could change a class that the user does not mean, or miss a subclass. */
+    void findAmbiguity(Layout layout, List<Step> all, Set<String> problems) {
         List<String> targets = targetsIn(layout);
         if (targets.size() > 1
                 && !targets.stream().allMatch(id -> layout.classes().get(id).has("generic"))) {
-            throw new UnstorableException("a step names " + subject + ", which fits several classes with that name."
+            problems.add("a step names " + subject + ", which fits several classes with that name."
                     + " Instead, convert each field or table that holds the one that you mean");
         }
         for (String id : kind == Kind.CONVERT ? Layout.namesIn(layout.classes()) : List.<String>of()) {
@@ -94,8 +95,8 @@ public record Step(
             for (JsonNode superclass : layout.classes().get(id).path("extends")) {
                 if (superclass.asText().equals(owner())
                         && all.stream().noneMatch(step -> step.kind == kind && step.subject.equals(inherited))) {
-                    throw new UnstorableException("a step converts " + subject + ", but not in its subclasses. Add"
-                            + " such a step for " + inherited);
+                    problems.add("a step converts " + subject + ", but not in its subclasses. Add" + " such a step for "
+                            + inherited);
                 }
             }
         }
@@ -136,6 +137,29 @@ public record Step(
                 || Layout.namesIn(fields).stream()
                         .anyMatch(each ->
                                 misreads.test(stored.members(type.asText()).path(each), fields.get(each)));
+    }
+
+    /** Returns whether this step converts a field to the type that it had, in the layout after the step. */
+    boolean keepsType(Layout after) {
+        String from = kind == Kind.CONVERT
+                ? new Description("", requireNonNull(input)).json.path("type").asText()
+                : "";
+        return !from.isEmpty()
+                && resultTypesIn(after)
+                        .anyMatch(to -> Comparison.simpleName(to.asText()).equals(Comparison.simpleName(from)));
+    }
+
+    /** Returns whether a result of the function can contain an object of this class, in the layout after the step. */
+    boolean creates(String owner, Layout after) {
+        return kind != Kind.RENAME
+                && kind != Kind.DROP
+                && resultTypesIn(after)
+                        .map(type -> Layout.isTable(type) ? type.get(positionInTable()) : type)
+                        .anyMatch(type -> after.reaches(type, owner, new HashSet<>()));
+    }
+
+    private Stream<JsonNode> resultTypesIn(Layout after) {
+        return after.idsOf(owner()).stream().map(id -> after.members(id).path(member()));
     }
 
     private int positionInTable() {

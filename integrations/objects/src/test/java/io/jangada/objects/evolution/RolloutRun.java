@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -210,7 +211,15 @@ final class RolloutRun {
         return ids.size() > 1
                 && second < releases.size()
                 && releases.get(second).migrations == latest.migrations
-                && releases.get(second).initializers.equals(releases.get(second - 1).initializers);
+                && releases.get(second).initializers.equals(releases.get(second - 1).initializers)
+                && haveEqualDefaults(latest, releases.get(second - 1), releases.get(second));
+    }
+
+    /** The default of an added field differs if the second release adds a field to an object inside it. */
+    private static boolean haveEqualDefaults(DrawnRelease latest, DrawnRelease first, DrawnRelease second) {
+        return Stream.of("State", "Item", "Part").allMatch(owner -> first.members(owner).keySet().stream()
+                .filter(field -> !latest.names.containsKey(field))
+                .allMatch(field -> Objects.equals(first.initial(owner, field), second.initial(owner, field))));
     }
 
     /** Starts two followers with different additions at once, so that both offer a change of the same schema. */

@@ -9,6 +9,7 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.NoSessionException;
 import io.jangada.api.internal.SessionFormat;
 import io.jangada.api.internal.SessionListener;
+import io.jangada.api.internal.UpgradeHold;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -185,9 +186,10 @@ public final class SessionChecks implements SessionListener {
         hasSessions = true;
     }
 
-    /** Returns whether the state machine has sessions that do not keep the order of their commands. Thread-safe. */
+    /** Returns whether the sessions do not keep the order of their commands, and may start to. Thread-safe. */
     public boolean needsUpgrade() {
-        return order.isMissing() || (hasSessions && !order.isKept());
+        return (order.isMissing() || (hasSessions && !order.isKept()))
+                && !(machine instanceof UpgradeHold hold && hold.holdsUpgrade());
     }
 
     @Override
