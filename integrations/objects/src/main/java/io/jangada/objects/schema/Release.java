@@ -187,7 +187,8 @@ public final class Release {
         for (String name : commands) {
             String key = Layout.COMMAND + " " + name;
             if (!next.layouts().containsKey(key)) {
-                next = next.with(requireNonNull(schema.layouts().get(key)).withoutDefaults());
+                // It keeps all defaults, because an earlier release with fewer fields can schedule it too.
+                next = next.with(requireNonNull(schema.layouts().get(key)));
             }
         }
         return next.layouts().size() == fit.stored.layouts().size() ? List.of() : List.of(next.asChange());

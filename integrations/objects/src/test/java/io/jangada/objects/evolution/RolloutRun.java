@@ -516,6 +516,8 @@ final class RolloutRun {
         final VirtualProcess process = new VirtualProcess(time);
         final SimulatedReplica<Object> replica;
         boolean isStarted;
+        boolean catchesUp;
+        boolean hasCaughtUp;
         String refusal = "";
         private byte[] schemaRow = {};
         private JsonNode schema = BindingScope.TREES.createObjectNode();
@@ -646,12 +648,21 @@ final class RolloutRun {
             try {
                 if (status.failure() != null) {
                     refused(status.failure() + " " + status.failure().getCause());
-                } else if (!isStarted && status.appliedIndex() >= snapshotIndex) {
+                } else if (!isStarted && status.appliedIndex() >= snapshotIndex && !catchesUp) {
                     replica.start();
                     isStarted = true;
                 }
             } catch (IllegalArgumentException e) {
-                refused(e.toString());
+                if (e.getCause() == null || hasCaughtUp) {
+                    refused(e.toString());
+                } else {
+                    // As in a real start, a problem of a stored value counts only in the current data.
+                    catchesUp = true;
+                    var unused = replica.node().readBarrier().whenComplete((index, failure) -> {
+                        hasCaughtUp = failure == null;
+                        catchesUp = false;
+                    });
+                }
             }
             model.require(!status.isSuspect(id), id + " has diverged");
             process.after(isStarted ? 100 * MILLI : MILLI, () -> watch(snapshotIndex));
