@@ -157,7 +157,7 @@ final class ObjectMember<S> {
         return result;
     }
 
-    /** Runs a local or remote query. If the caller completes the future, the query stops. */
+    /** Runs a local or remote query. If the caller cancels or fails the future, the query stops. */
     <Q extends @Nullable Object> CompletableFuture<Q> query(
             ReadLevel level, int requestBytes, boolean isRemote, Function<QueryCall, Q> query) {
         return queries.submit(dataFor(level, isRemote), requestBytes, query);

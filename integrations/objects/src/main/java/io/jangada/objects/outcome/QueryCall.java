@@ -22,6 +22,9 @@ public final class QueryCall extends UserCall {
     private long usedBytes;
     private volatile boolean ended;
 
+    /** True if this query has used the shared budget. Others need not take its lock. */
+    private volatile boolean isLarge;
+
     QueryCall(TableSet data, long startNanos, QueryMemory memory) {
         super(data, startNanos);
         this.memory = memory;
@@ -44,6 +47,7 @@ public final class QueryCall extends UserCall {
             throw new UnstorableException("The query holds more than " + memory.limitBytes
                     + " bytes of rows. Use a range of keys, or read the table with Table.pages");
         } else if (Math.max(bytes, usedBytes) > memory.freeBytes) {
+            isLarge = true;
             try {
                 memory.use(this, bytes);
             } catch (InterruptedException e) {
@@ -107,6 +111,8 @@ public final class QueryCall extends UserCall {
     synchronized void end() {
         super.end();
         ended = true;
-        memory.remove(this);
+        if (isLarge) {
+            memory.remove(this);
+        }
     }
 }

@@ -79,7 +79,7 @@ public final class QueryQueue {
         return new Reading(readings.incrementAndGet(), data);
     }
 
-    /** Runs a query on this data or later data. If the caller completes the returned future, the query stops. */
+    /** Runs a query on this data or later data. If the caller cancels or fails the returned future, the query stops. */
     public <Q extends @Nullable Object> CompletableFuture<Q> submit(
             CompletableFuture<Reading> data, int requestBytes, Function<QueryCall, Q> query) {
         long bytes = (long) REQUEST_OVERHEAD_BYTES + requestBytes;
@@ -104,7 +104,11 @@ public final class QueryQueue {
             latest = reading;
         }
         waiting.add(task);
-        task.result.whenComplete((value, why) -> stop(task));
+        task.result.whenComplete((value, why) -> {
+            if (why != null) {
+                stop(task);
+            }
+        });
         schedule();
     }
 

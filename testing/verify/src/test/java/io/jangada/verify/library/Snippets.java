@@ -39,6 +39,7 @@ final class Snippets {
                     "io.jangada.examples",
                     "io.micrometer.core.instrument",
                     "java.io",
+                    "java.math",
                     "java.nio.charset",
                     "java.nio.file",
                     "java.security",
