@@ -659,7 +659,8 @@ final class RolloutRun {
                     // As in a real start, a problem of a stored value counts only in the current data.
                     catchesUp = true;
                     var unused = replica.node().readBarrier().whenComplete((index, failure) -> {
-                        hasCaughtUp = failure == null;
+                        // Without a quorum, a real start fails. A build that must serve tries again.
+                        hasCaughtUp = failure == null || !fitting.contains(build);
                         catchesUp = false;
                     });
                 }
