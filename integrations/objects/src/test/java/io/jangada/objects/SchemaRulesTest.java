@@ -97,10 +97,10 @@ final class SchemaRulesTest {
             m -> m.rename("Item.tags", "list")
                     .fill("Item.tags", OldTags.class, old -> Set.copyOf(old.list))
                     .drop("Item.list"),
-            m -> m.rename("Size.XL", "L"),
             m -> m.rename("Seat.row", "line"),
             m -> m.convertKeys("Shop.credits", One.Email.class, old -> new Two.Email(old.text)),
-            m -> m.convert("Shop.credits", Long.class, Two.Credit::new));
+            m -> m.convert("Shop.credits", Long.class, Two.Credit::new),
+            m -> m.rename("Size.XL", "L"));
 
     private static Replicated.Builder<Two.Shop> two(int without) {
         Replicated.Builder<Two.Shop> builder =
@@ -154,10 +154,10 @@ final class SchemaRulesTest {
                 "m.rename(\"Shop.items\", \"stock\")",
                 "m.convert(\"Item.price\", Double.class",
                 "Item.tags",
-                "Size.XL",
                 "m.rename(\"Seat.row\", \"line\")",
                 "m.convertKeys(\"Shop.credits\"",
-                "m.convert(\"Shop.credits\", Long.class");
+                "m.convert(\"Shop.credits\", Long.class",
+                "Size.XL");
         TableSet data = first(hasSchema);
         for (int i = 0; i < STEPS.size(); i++) {
             Replicated.Builder<Two.Shop> incomplete = two(i);
@@ -200,6 +200,16 @@ final class SchemaRulesTest {
                 .hasMessageContainingAll("which is unchanged", problem));
         assertThatThrownBy(() -> opened(Replicated.transactional(One.Shop::new).added("Item.prise", 1), data))
                 .hasMessageContaining("names no stored field");
+    }
+
+    /** Nothing shows whether the input of the function is a value of that enum. */
+    @Test
+    void withoutASchemaAnEnumValueIsRenamedAfterAllFunctions() {
+        Replicated.Builder<Two.Shop> later =
+                two(-1).migration("ids", m -> m.convert("Shop.nextOrderId", Long.class, id -> id + 1));
+
+        assertThatThrownBy(() -> opened(later, first(false))).hasMessageContaining("Size.XL after");
+        assertThat(stateOf(later, first(true)).nextOrderId).isEqualTo(8);
     }
 
     /** The function could return the unit of either release. */
@@ -435,7 +445,7 @@ final class SchemaRulesTest {
                                 .migration("index", m -> m.fill("Site.index", Map::of)),
                         stored(Plain.Site::new)))
                 .hasMessageContaining("put its rows with a command");
-        assertThatThrownBy(() -> opened(two(4).migration("drop", m -> m.drop("Size.XL")), first(true)))
+        assertThatThrownBy(() -> opened(two(7).migration("drop", m -> m.drop("Size.XL")), first(true)))
                 .hasMessageContaining("the data has Size.XL")
                 .hasMessageNotContaining("upgrade all members");
         Map<String, Consumer<Migration>> wrong = Map.of(

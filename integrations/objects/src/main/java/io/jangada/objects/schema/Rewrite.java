@@ -130,6 +130,14 @@ final class Rewrite {
                     }
                 }
             }
+            if (!fit.hasSchema
+                    && step.kind() == Step.Kind.RENAME
+                    && layouts.stream()
+                            .anyMatch(layout -> layout.kindOf(step.owner()).equals("enum"))
+                    && steps.subList(i, steps.size()).stream().anyMatch(later -> later.input() != null)) {
+                throw new UnstorableException("data of release 0.7.0 does not show which functions read the enum "
+                        + step.owner() + ". Rename " + step.subject() + " after the steps that convert or fill");
+            }
             if (layouts.stream().anyMatch(step::keepsType)) {
                 inPlace.add(step);
             }

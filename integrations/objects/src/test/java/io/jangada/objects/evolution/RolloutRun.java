@@ -172,7 +172,9 @@ final class RolloutRun {
                 .map(machine -> machine.version().data().tables())
                 .allMatch(tables -> tables.containsKey(TableSet.ROOT) && !tables.containsKey(TableSet.SCHEMA)));
         nodes.forEach(node -> retry("a snapshot", node::takeSnapshot));
-        DrawnRelease next = releases.get(base.release.number + random.below(2));
+        DrawnRelease drawn = releases.get(base.release.number + random.below(2));
+        // Without a schema, the rename of an enum value before a function is refused.
+        DrawnRelease next = drawn.migrations > 0 && drawn.changes.contains("change in ENUM") ? base.release : drawn;
         note("data without a schema", next.number);
         model.seen.add(next.migrations > 0 ? "migration without a schema" : "start without a schema");
         migrationsWithoutBackup = next.migrations;
