@@ -251,7 +251,10 @@ final class ValueModel {
             if (random.chance(0.3)) {
                 context.emit(message(Kind.EVENT, token, events));
             }
-            if (timer == 0 && random.chance(0.3)) {
+            // A command has stored defaults only after its first use, and the model expects those of each release.
+            boolean isUnused = path.size() > 1
+                    && timers.values().stream().noneMatch(each -> release.shapes.containsKey(at(each.value, "")));
+            if (timer == 0 && (isUnused || random.chance(0.3))) {
                 Object due = message(Kind.COMMAND, token, timers);
                 context.schedule(
                         "t" + token, context.now().plusMillis(random.below(8_000)), (DrawnRelease.Scripted) due);
