@@ -172,7 +172,8 @@ public final class Release {
     }
 
     static String messageFor(Collection<String> problems) {
-        return "This release does not fit the data, which is unchanged:\n- " + String.join("\n- ", problems);
+        String start = problems.size() == 1 ? " " : "\n- ";
+        return "This release does not fit the data, which is unchanged:" + start + String.join("\n- ", problems);
     }
 
     static void requireNone(Collection<String> problems) {
