@@ -39,7 +39,7 @@ class PromotionTest {
 
     private Jangada<String> node(int id, StateMachine<String> machine) {
         return rig.node(id, machine)
-                .timing(Timing.ofMillis(20, 2_000, 3_000))
+                .timing(Timing.ofMillis(20, 500, 3_000))
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
     }
 
@@ -63,16 +63,13 @@ class PromotionTest {
                             ? new MembershipStep.AddVoter(SECOND, info)
                             : new MembershipStep.AddLearner(SECOND, info));
             called.join();
-            // Each refusal takes several heartbeats, in which an automatic promotion would happen.
-            for (int refusals = 0; refusals < 5; ) {
+            // The refusal takes many heartbeats, in which an automatic promotion would happen.
+            for (ChangeRefusal reason = null; reason != ChangeRefusal.LEARNER_BEHIND; ) {
                 Throwable why = catchThrowable(change(leader, new MembershipStep.Promote(SECOND))::join);
                 assertThat(why).hasCauseInstanceOf(ChangeRefusedException.class);
                 assertThat(leader.status().raft().currentMembership().isVoter(SECOND))
                         .isFalse();
-                refusals += ((ChangeRefusedException) Objects.requireNonNull(why.getCause())).reason()
-                                == ChangeRefusal.LEARNER_BEHIND
-                        ? 1
-                        : 0;
+                reason = ((ChangeRefusedException) Objects.requireNonNull(why.getCause())).reason();
             }
             mayContinue.complete(true);
             added.join();

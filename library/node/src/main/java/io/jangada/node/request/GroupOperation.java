@@ -51,6 +51,9 @@ public abstract sealed class GroupOperation extends Request {
         @Nullable
         ChangeRefusal temporaryRefusal;
 
+        /** The time of the first refusal with that reason. */
+        long refusedSinceNanos;
+
         /** True when the entry at {@link #index} is committed and certainly belongs to this change. */
         boolean committed;
 

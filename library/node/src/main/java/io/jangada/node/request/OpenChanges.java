@@ -162,10 +162,14 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
             return;
         }
         ChangeRefusal reason = refused.reason();
+        if (reason != change.temporaryRefusal) {
+            change.refusedSinceNanos = nowNanos;
+        }
+        // A learner counts as caught up if it needs at most an election timeout, so it gets that time to report.
         if (reason == ChangeRefusal.NO_COMMIT_IN_TERM
                 || reason == ChangeRefusal.TRANSFER_OPEN
                 || reason == ChangeRefusal.NO_QUORUM
-                || (reason == ChangeRefusal.LEARNER_BEHIND && change.temporaryRefusal != reason)) {
+                || (reason == ChangeRefusal.LEARNER_BEHIND && nowNanos - change.refusedSinceNanos < retryNanos)) {
             change.temporaryRefusal = reason;
             change.held(nowNanos);
         } else {
@@ -214,7 +218,7 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         return change.isHeld() && !status.leader().isNone() && nowNanos - change.changedAtNanos >= pauseOf(change);
     }
 
-    /** A refused promotion is repeated once, because only the next heartbeats show that a learner has the state. */
+    /** A refused promotion is repeated early, because the next heartbeats can show that a learner has the state. */
     private long pauseOf(GroupOperation.Change change) {
         return change.temporaryRefusal == ChangeRefusal.LEARNER_BEHIND ? reportNanos : retryNanos;
     }

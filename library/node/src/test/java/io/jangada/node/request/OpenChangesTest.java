@@ -225,6 +225,24 @@ class OpenChangesTest {
                         .isEqualTo(ChangeRefusal.NO_COMMIT_IN_TERM));
     }
 
+    /** The leader rejects a healthy learner too, until the learner's next report arrives. */
+    @Test
+    void aPromotionIsRepeatedForAnElectionTimeout() {
+        GroupOperation.Change change = submitted(new MembershipStep.Promote(C));
+        long pause = 3 * Timing.DEFAULT.heartbeatIntervalNanos();
+        Effects.ChangeRefused behind = new Effects.ChangeRefused(1, ChangeRefusal.LEARNER_BEHIND);
+        while (nowNanos < Timing.DEFAULT.electionTimeoutMinNanos()) {
+            changes.refused(behind, nowNanos);
+            nowNanos += pause;
+            assertThat(changes.expire(status(4, B), nowNanos)).containsExactly(change);
+            change.submitted(4, nowNanos);
+        }
+        changes.refused(behind, nowNanos);
+        assertThat(Outcome.failureOf(change.future))
+                .isInstanceOfSatisfying(ChangeRefusedException.class, refused -> assertThat(refused.reason())
+                        .isEqualTo(ChangeRefusal.LEARNER_BEHIND));
+    }
+
     @Test
     void aChangeWithoutAnAnswerEndsBeforeItsDeadline() {
         GroupOperation.Change change = submitted(addVoterC());
