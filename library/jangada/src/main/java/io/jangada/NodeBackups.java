@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.FolderTree;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.SnapshotMeta;
@@ -14,10 +15,10 @@ import io.jangada.node.LocalNode;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -47,10 +48,19 @@ record NodeBackups(LocalNode<?> node, SnapshotStore snapshots, BlockingCalls cal
         return save(() -> await(open()), file);
     }
 
-    Path fileForReplaced(long index) {
+    /** Replaces a backup, and the unfinished copies that crashes have left. */
+    Path writeAgain(Path file) throws IOException {
+        try (DirectoryStream<Path> earlier =
+                Files.newDirectoryStream(requireNonNull(file.getParent()), file.getFileName() + "*")) {
+            earlier.forEach(FolderTree::deleteIfPossible);
+        }
+        write(file);
+        return file;
+    }
+
+    Path fileForReplaced(String name) {
         Path folder = snapshots.workFolder().orElseGet(calls::temporaryFolder);
-        return folder.resolve("replaced-" + index + "-" + UUID.randomUUID() + ".backup")
-                .toAbsolutePath();
+        return folder.resolve("replaced-" + name + ".backup").toAbsolutePath();
     }
 
     SnapshotMeta rescue(Path file) throws IOException {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +121,7 @@ final class Rollback implements Backup {
 
     @Override
     public void saveReplaced(SnapshotMeta replaced) throws IOException {
-        Path file = backups.fileForReplaced(replaced.index());
+        Path file = backups.fileForReplaced(replaced.index() + "-" + UUID.randomUUID());
         backups.save(() -> backups.export(replaced), file);
         saved = file;
         deleteIfFailed();

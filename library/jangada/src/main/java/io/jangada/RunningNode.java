@@ -119,10 +119,9 @@ final class RunningNode<R> extends ForwardingNode<R>
     }
 
     @Override
-    public Path backUpBeforeReplacing() throws IOException {
-        Path file = backups.fileForReplaced(node.status().appliedIndex());
-        backups.write(file);
-        return file;
+    public Path backUpBeforeReplacing(String name) throws IOException {
+        return backups.writeAgain(backups.fileForReplaced(
+                name + "-" + backups.group() + "-" + node.status().raft().self()));
     }
 
     @Override

@@ -27,8 +27,8 @@ public final class SimulatedReplica<S> {
 
     private record Services(LocalNode<?> node, FolderBackups backups) implements SchemaKeeper.Services {
         @Override
-        public Path backUpBeforeReplacing() throws IOException {
-            return backups.backUpBeforeReplacing();
+        public Path backUpBeforeReplacing(String name) throws IOException {
+            return backups.backUpBeforeReplacing(name);
         }
 
         @Override
@@ -46,7 +46,7 @@ public final class SimulatedReplica<S> {
             Replicated.Builder<S> builder,
             Function<StateMachine<SessionReply<byte[]>>, RaftNode<SessionReply<byte[]>>> startNode,
             Surroundings surroundings) {
-        this(builder, startNode, surroundings, () -> Path.of("simulated"));
+        this(builder, startNode, surroundings, name -> Path.of("simulated"));
         start();
     }
 

@@ -233,8 +233,8 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
     }
 
     @Override
-    public Path backUpBeforeReplacing() throws IOException {
-        return ((FolderBackups) node()).backUpBeforeReplacing();
+    public Path backUpBeforeReplacing(String name) throws IOException {
+        return ((FolderBackups) node()).backUpBeforeReplacing(name);
     }
 
     @Override

@@ -122,6 +122,11 @@ public final class ObjectVersion implements StateSnapshot {
         return new ObjectVersion(head, changed, replies, events, aside, data);
     }
 
+    /** Returns the time of the latest command. */
+    public long timeMillis() {
+        return head.timeMillis();
+    }
+
     /** Returns a number above those of a lost group. They follow the time, unless a clock has been ahead. */
     public static long numberInEpoch(long used, long start) {
         return used < start ? start : used + LOST_NUMBERS;

@@ -24,9 +24,12 @@ import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +78,8 @@ public final class SchemaKeeper {
     /** The functions of the node outside its public API. */
     public interface Services extends FolderBackups, MemberReports {}
 
-    private record Lead(Leadership<?> term, StagedChanges writer) {}
+    /** @param backups the backups of this term by their names. Only the current step uses it */
+    private record Lead(Leadership<?> term, StagedChanges writer, Map<String, Path> backups) {}
 
     private final RaftNode<?> node;
     private final OutcomeMachine machine;
@@ -158,7 +162,7 @@ public final class SchemaKeeper {
         if (node.status().raft().currentMembership().members().size() > 1) {
             release.forgetCheck();
         }
-        lead = new Lead(term, new StagedChanges(term, surroundings.threads()));
+        lead = new Lead(term, new StagedChanges(term, surroundings.threads()), new HashMap<>());
         wake();
     }
 
@@ -440,15 +444,20 @@ public final class SchemaKeeper {
         }
         Rewrite rewrite = new Rewrite(release, fit, version, maxStateBytes);
         Iterator<TableSet.Change> changes = rewrite.changes();
-        String backup;
+        // An interrupted attempt changes neither the schema nor the time, so all attempts share one file.
+        String name = version.timeMillis() + "-" + Schema.checksumOf(Schema.rowIn(version.data()));
         try {
-            backup = services.backUpBeforeReplacing() + " on member "
-                    + node.status().raft().self();
+            Path written = current.backups.get(name);
+            if (written == null || !Files.exists(written)) {
+                current.backups.put(name, services.backUpBeforeReplacing(name));
+            }
         } catch (IOException e) {
             // Retries would stop all commands, although another member may be able to serve or to migrate.
             fail(version.data(), "The migrations need a backup. Correct this, and restart the member: " + e, e);
             return CompletableFuture.completedFuture(null);
         }
+        String backup =
+                current.backups.get(name) + " on member " + node.status().raft().self();
         LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
         return current.writer
                 .apply(version, changes, rewrite.schemaAfter(backup).asChange())

@@ -534,7 +534,7 @@ final class RolloutRun {
                     process,
                     task -> process.after(random.exponential(lagNanos), task),
                     () -> model.new Script(serving()));
-            replica = new SimulatedReplica<>(builder(), this::startNode, surroundings, () -> Path.of("the.backup"));
+            replica = new SimulatedReplica<>(builder(), this::startNode, surroundings, name -> Path.of("the.backup"));
             watch(disk.snapshots().newest().map(SnapshotMeta::index).orElse(0L));
         }
 

@@ -311,7 +311,7 @@ final class MovingRun {
                     OldEntries.builder().deliverEventsWhile(() -> false),
                     target -> startNode(target, surroundings),
                     surroundings,
-                    () -> Path.of("unused"));
+                    name -> Path.of("unused"));
             watch(disk.snapshots().newest().map(SnapshotMeta::index).orElse(0L));
         }
 

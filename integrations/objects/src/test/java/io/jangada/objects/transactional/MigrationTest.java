@@ -38,7 +38,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -260,6 +263,40 @@ final class MigrationTest {
                 group.member(0).read(counter -> 0), group.member(1).read(counter -> 0));
         assertThat(failureOf(refusal)).hasMessageContaining("need a backup");
         assertThat(old.execute(new Read()).join()).isEqualTo(1);
+    }
+
+    /** More backups would fill the disk in a crash loop, and keep dropped data in files that no message names. */
+    @Test
+    void interruptedAttemptsLeaveOneBackup() throws IOException {
+        try (ObjectGroup single = new ObjectGroup(1)) {
+            single.start(0, one()).execute(new One.Add(0)).join();
+            CompletableFuture<String> end = new CompletableFuture<>();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                AtomicInteger calls = new AtomicInteger();
+                // The start tries the function on all 100 rows.
+                single.start(0, renaming(name -> calls.incrementAndGet() <= 100 ? name : end.join()));
+                until(() -> calls.get() > 100);
+            }
+            Files.createFile(Path.of(backupsIn(single).get(0) + ".of-a-crash.part"));
+
+            single.start(0, renaming(name -> "renamed"))
+                    .execute(new One.Remind(""))
+                    .join();
+            end.complete("late");
+            assertThat(backupsIn(single)).hasSize(1);
+            assertThat(ObjectSchema.of(one()).assertOpens(backupsIn(single).get(0)).users)
+                    .containsEntry(7, new One.User("user 7", "secret-7"));
+        }
+    }
+
+    private static Replicated.Builder<One.Site> renaming(UnaryOperator<String> function) {
+        return one().migration("names", m -> m.convert("User.name", String.class, function));
+    }
+
+    private static List<Path> backupsIn(ObjectGroup members) throws IOException {
+        try (Stream<Path> files = Files.walk(members.path("member0"))) {
+            return files.filter(file -> file.toString().contains("replaced-")).toList();
+        }
     }
 
     @Test
