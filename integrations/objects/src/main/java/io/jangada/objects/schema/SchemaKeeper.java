@@ -106,6 +106,9 @@ public final class SchemaKeeper {
     /** The fit whose additions the leader has not stored, because it runs 0.7.0 or the state is full. */
     private volatile @Nullable Fit declined;
 
+    /** The reason why this leader must repeat its latest step, or null. */
+    private volatile @Nullable String obstacle;
+
     private volatile boolean hasListeners;
     private volatile Phase phase = Phase.STARTING;
 
@@ -162,6 +165,7 @@ public final class SchemaKeeper {
         if (node.status().raft().currentMembership().members().size() > 1) {
             release.forgetCheck();
         }
+        term.ended().thenRun(() -> obstacle = null);
         lead = new Lead(term, new StagedChanges(term, surroundings.threads()), new HashMap<>());
         wake();
     }
@@ -208,7 +212,9 @@ public final class SchemaKeeper {
                         () -> result.completeExceptionally(new ReadTimeoutException(
                                 "This member serves after the leader has stored its schema or run its migrations,"
                                         + " and that has not happened in " + timeLimit.toMillis()
-                                        + " ms. Upgrade the other members, and try again")));
+                                        + " ms. "
+                                        + Objects.requireNonNullElse(
+                                                obstacle, "Upgrade the other members, and try again"))));
         await(result, waits);
         return result;
     }
@@ -366,14 +372,16 @@ public final class SchemaKeeper {
                 .thenCompose(any -> work.get())
                 .handle((done, why) -> {
                     Throwable cause = why == null ? null : why.getCause();
+                    String previous = obstacle;
+                    obstacle = cause == null || activeLead() == null ? null : "The latest attempt has failed: " + cause;
                     if (cause instanceof UnstorableException || cause instanceof CommandTooLargeException) {
                         fail(data, Release.messageFor(List.of(String.valueOf(cause.getMessage()))), cause.getCause());
                     } else if (cause instanceof Error error) {
                         throw error;
-                    } else if (cause != null && activeLead() != null) {
+                    } else if (obstacle != null && previous == null) {
                         LOG.warn(
-                                "Cannot change the schema yet. Commands wait, and the leader tries again: {}",
-                                cause.toString());
+                                "Cannot change the schema yet. Commands wait, and the leader tries again. {}",
+                                obstacle);
                     }
                     return why == null;
                 });

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.Jangada;
 import io.jangada.StoreFactory;
 import io.jangada.api.Witness;
 import io.jangada.api.spi.SnapshotStore;
@@ -31,6 +32,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -287,6 +290,22 @@ final class MigrationTest {
             assertThat(ObjectSchema.of(one()).assertOpens(backupsIn(single).get(0)).users)
                     .containsEntry(7, new One.User("user 7", "secret-7"));
         }
+    }
+
+    /** The leader repeats a rejected entry for the request timeout, so this test keeps the default. */
+    @Test
+    @Tag("release")
+    void aQueryNamesTheFullDiskThatDelaysAMigration() throws IOException {
+        Consumer<Jangada<?>> alone = node -> node.self(1, group.address(1)).directory(group.path("member0"));
+        try (Replicated<Counter> old = counter().node(alone).start()) {
+            old.execute(new Read()).join();
+        }
+        Replicated<Counter> full = group.own(inCents()
+                .node(alone.andThen(node -> node.diskReserve(1L << 60)))
+                .options(options -> options.withDeadline(Duration.ofMillis(200)))
+                .start());
+
+        until(() -> String.valueOf(failureOf(full.read(counter -> 0))).contains("in reserve"));
     }
 
     private static Replicated.Builder<One.Site> renaming(UnaryOperator<String> function) {
