@@ -151,7 +151,11 @@ final class CarelessNode extends VirtualNode {
         try {
             if (sessions) {
                 clientProcess = newProcess(ahead || run.makes(Mistake.CLIENT_CLOCK_AHEAD));
-                open(start(new SessionStateMachine<>(machine, CarelessMachine.CODEC), ahead), clientProcess);
+                RaftNode<SessionReply<String>> started =
+                        start(new SessionStateMachine<>(machine, CarelessMachine.CODEC), ahead);
+                if (run.hasClients) {
+                    open(started, clientProcess);
+                }
             } else {
                 client = start(machine, false)::propose;
             }

@@ -58,6 +58,7 @@ final class CarelessRun {
     final int kind;
     final SnapshotPolicy policy;
     final Limits limits;
+    boolean hasClients;
     private final Set<Mistake> mistakes = EnumSet.noneOf(Mistake.class);
     private final List<String> trace = new ArrayList<>();
     private final Map<NodeId, String> lastErrors = new HashMap<>();
@@ -158,11 +159,10 @@ final class CarelessRun {
         try {
             nodes.get(0).fixed = has(Mistake.POISON) && makes(Mistake.PARTIAL_FIX);
             nodes.forEach(each -> each.fixed |= badReleaseStep != NEVER);
+            hasClients = !has(Mistake.MEMBER_CLOCK_BEHIND);
             nodes.forEach(CarelessNode::restart);
             if (has(Mistake.MEMBER_CLOCK_BEHIND)) {
-                events.add("MEMBER_CLOCK_BEHIND");
-                nodes.get(2).close();
-                pass(5_000);
+                openSessionsWithTwoClocks();
             }
             requireService();
             network.startFaults();
@@ -190,6 +190,16 @@ final class CarelessRun {
         } finally {
             nodes.forEach(CarelessNode::close);
         }
+    }
+
+    /** The first sessions begin while the third member is down. The founding before them needs that member. */
+    private void openSessionsWithTwoClocks() {
+        events.add("MEMBER_CLOCK_BEHIND");
+        pass(2_000);
+        hasClients = true;
+        nodes.forEach(CarelessNode::close);
+        nodes.subList(0, 2).forEach(CarelessNode::restart);
+        pass(5_000);
     }
 
     private void step(int number) {
@@ -225,11 +235,25 @@ final class CarelessRun {
     void correctOne(CarelessNode member, long silenceNanos) {
         events.addAll(List.of("PARTIAL_FIX", "corrected after its answer"));
         linksChangedNanos = clock.now() + silenceNanos;
+        if (releases.chance(0.5)) {
+            String setting = member.skipEntries;
+            clock.after(2 * silenceNanos, () -> undoCorrection(member, setting));
+        }
         member.fixed = true;
         member.skipEntries = "";
         member.restart();
         for (int i = 0; i < 6; i++) {
             clock.after(i * 50_000_000L, () -> member.propose("ok" + ++commands));
+        }
+    }
+
+    /** Returns a member to the code and the setting with which it has failed, while the others still wait. */
+    private void undoCorrection(CarelessNode member, String setting) {
+        if (nodes.stream().filter(each -> each.fixed).toList().equals(List.of(member))) {
+            events.add("correction undone");
+            member.close();
+            member.fixed = false;
+            member.skipEntries = setting;
         }
     }
 

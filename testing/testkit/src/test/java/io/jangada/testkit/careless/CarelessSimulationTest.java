@@ -56,6 +56,7 @@ public class CarelessSimulationTest {
                     .contains(
                             "hasty skip",
                             "corrected after its answer",
+                            "correction undone",
                             "bad release after an acknowledgement",
                             "skip refused",
                             "skipped 1",
