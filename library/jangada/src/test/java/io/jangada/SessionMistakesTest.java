@@ -204,7 +204,7 @@ class SessionMistakesTest {
     @ValueSource(longs = {7_200_000, -7_200_000})
     void theOnlySessionGetsTheTimeOfTheGroupThroughAWrapper(long errorMillis) throws Exception {
         var sessions = wrap(new Text());
-        StateMachine<SessionReply<String>> hiding = sessions::apply;
+        StateMachine<SessionReply<String>> hiding = (index, term, command) -> sessions.apply(index, term, command);
         var node = nodes.restart(hiding);
         SessionClock wrong = new SessionClock() {
             @Override

@@ -274,9 +274,13 @@ final class SchemaRulesTest {
         int limit = 4;
     }
 
+    private static Map<String, Long> byIdentity() {
+        return new IdentityHashMap<>();
+    }
+
     static final class Room {
         final Map<String, Long> logins = new Bounded<>();
-        final Map<String, Long> visits = new IdentityHashMap<>();
+        final Map<String, Long> visits = byIdentity();
         final Map<Long, String> messages = new Table<>();
     }
 

@@ -161,7 +161,8 @@ class RisingPositionsTest {
     }
 
     private static StateMachine<String> withoutSnapshots() {
-        return new NumberedOrders(false)::apply;
+        NumberedOrders orders = new NumberedOrders(false);
+        return (index, term, command) -> orders.apply(index, term, command);
     }
 
     @Test

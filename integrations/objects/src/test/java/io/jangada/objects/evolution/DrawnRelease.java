@@ -46,13 +46,13 @@ public final class DrawnRelease {
     }
 
     /** A scalar, the id of a class, or a List, Map or Table of its parts. */
-    record Type(String id, List<Type> parts) {
-        static Type of(String id, String... parts) {
-            return new Type(id, Stream.of(parts).map(Type::of).toList());
+    record FieldType(String id, List<FieldType> parts) {
+        static FieldType of(String id, String... parts) {
+            return new FieldType(id, Stream.of(parts).map(FieldType::of).toList());
         }
     }
 
-    record Shape(Kind kind, Map<String, Type> members) {}
+    record Shape(Kind kind, Map<String, FieldType> members) {}
 
     final int number;
     final Map<String, Shape> shapes = new LinkedHashMap<>();
@@ -95,12 +95,12 @@ public final class DrawnRelease {
         return requireNonNull(shapes.get(id), id).kind;
     }
 
-    Map<String, Type> members(Object id) {
+    Map<String, FieldType> members(Object id) {
         Shape shape = shapes.get(id);
         return shape == null ? Map.of() : shape.members;
     }
 
-    Type type(String owner, String field) {
+    FieldType type(String owner, String field) {
         return requireNonNull(members(owner).get(field), field);
     }
 
@@ -115,13 +115,13 @@ public final class DrawnRelease {
     }
 
     /** @param reach 0 for an initializer, 1 for a value that all releases can read, and 2 for any value */
-    Object draw(Type type, String field, SimRandom random, int reach) {
+    Object draw(FieldType type, String field, SimRandom random, int reach) {
         if (type.id.equals("String")) {
             return "<" + field + ">" + (field.equals("text") && reach > 0 ? "x".repeat(3_000) : random.below(1_000));
         } else if (SCALARS.contains(type.id)) {
             boolean wide = reach == 2 && random.chance(0.1);
             boolean cents = type.id.equals("BigDecimal") || (type.id.equals("double") && wide);
-            long number = random.pick(List.of(1, 100)) * random.below(30);
+            long number = random.pick(List.of(1L, 100L)) * random.below(30);
             return number(BigDecimal.valueOf(wide && type.id.equals("long") ? 1L << 31 : number, cents ? 2 : 0));
         } else if (type.id.equals("List")) {
             return Stream.generate(() -> draw(type.parts.get(0), field, random, reach))
@@ -137,7 +137,7 @@ public final class DrawnRelease {
             List<String> options =
                     kind(type.id) == Kind.ENUM ? List.copyOf(members(type.id).keySet()) : all(Kind.SUBTYPE);
             String option = options.get(random.below(reach == 2 ? options.size() : 2));
-            return kind(type.id) == Kind.ENUM ? option : draw(Type.of(option), field, random, reach);
+            return kind(type.id) == Kind.ENUM ? option : draw(FieldType.of(option), field, random, reach);
         } else {
             map.put("", type.id);
             members(type.id).forEach((id, member) -> map.put(id, draw(member, id, random, reach)));
@@ -193,7 +193,7 @@ public final class DrawnRelease {
                 + "return this; }";
     }
 
-    String source(Type type, boolean boxed) {
+    String source(FieldType type, boolean boxed) {
         if (type.parts.isEmpty()) {
             return boxed && SCALARS.contains(type.id)
                     ? box(type, BigDecimal.ONE).getClass().getName()
@@ -202,7 +202,7 @@ public final class DrawnRelease {
         return type.parts.stream().map(part -> source(part, true)).collect(joining(", ", type.id + "<", ">"));
     }
 
-    private String literal(Type type, Object value) {
+    private String literal(FieldType type, Object value) {
         if (value instanceof BigDecimal number) {
             String digits = number.toPlainString();
             return type.id.equals("BigDecimal") ? "new BigDecimal(\"" + digits + "\")" : "(" + type.id + ") " + digits;
@@ -283,7 +283,7 @@ public final class DrawnRelease {
         return candidates.stream().filter(id -> name(id).equals(name)).findAny().orElseThrow();
     }
 
-    static Object box(Type scalar, Object value) {
+    static Object box(FieldType scalar, Object value) {
         return switch (scalar.id) {
             case "int" -> Integer.valueOf(((BigDecimal) value).intValueExact());
             case "long" -> Long.valueOf(((BigDecimal) value).longValueExact());
@@ -294,7 +294,7 @@ public final class DrawnRelease {
     }
 
     /** Returns an object of this release for a value of the model. */
-    Object build(Type type, Object value) {
+    Object build(FieldType type, Object value) {
         if (SCALARS.contains(type.id)) {
             return box(type, value);
         } else if (value instanceof String id) {

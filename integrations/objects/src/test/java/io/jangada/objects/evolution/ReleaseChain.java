@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.objects.Migration;
 import io.jangada.objects.Table;
+import io.jangada.objects.evolution.DrawnRelease.FieldType;
 import io.jangada.objects.evolution.DrawnRelease.Kind;
 import io.jangada.objects.evolution.DrawnRelease.Shape;
-import io.jangada.objects.evolution.DrawnRelease.Type;
 import io.jangada.testkit.sim.SimRandom;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -84,7 +84,7 @@ final class ReleaseChain extends ClassLoader {
             Consumer<Map<Object, Object>> effect,
             String input) {}
 
-    private record Slot(String owner, String id, Type type) {}
+    private record Slot(String owner, String id, FieldType type) {}
 
     final List<DrawnRelease> releases = new ArrayList<>();
     private final SimRandom random;
@@ -102,24 +102,31 @@ final class ReleaseChain extends ClassLoader {
     ReleaseChain(long seed) {
         super(ReleaseChain.class.getClassLoader());
         random = new SimRandom(seed).fork("classes");
-        define("Color", Kind.ENUM, Type.of(""), Type.of(""));
+        define("Color", Kind.ENUM, FieldType.of(""), FieldType.of(""));
         define("Figure", Kind.SEALED);
         define("Circle", Kind.SUBTYPE, scalar());
-        define("Square", Kind.SUBTYPE, scalar(), Type.of("Color"));
-        define("Key", Kind.RECORD, Type.of("int"), Type.of("String"), Type.of("Color"));
-        define("Part", Kind.RECORD, scalar(), scalar(), Type.of("Color"));
-        define("Item", Kind.CLASS, scalar(), scalar(), Type.of("Part"), Type.of("List", "Figure"), nested("Item"));
-        define("State", Kind.CLASS, Type.of("Table", "int", "Item"), Type.of("Table", "Key", "Item"));
-        List.of(Type.of("Table", "Color", "Part"), table(), scalar(), scalar(), nested("State"))
+        define("Square", Kind.SUBTYPE, scalar(), FieldType.of("Color"));
+        define("Key", Kind.RECORD, FieldType.of("int"), FieldType.of("String"), FieldType.of("Color"));
+        define("Part", Kind.RECORD, scalar(), scalar(), FieldType.of("Color"));
+        define(
+                "Item",
+                Kind.CLASS,
+                scalar(),
+                scalar(),
+                FieldType.of("Part"),
+                FieldType.of("List", "Figure"),
+                nested("Item"));
+        define("State", Kind.CLASS, FieldType.of("Table", "int", "Item"), FieldType.of("Table", "Key", "Item"));
+        List.of(FieldType.of("Table", "Color", "Part"), table(), scalar(), scalar(), nested("State"))
                 .forEach(type -> add("State", type));
-        release.members("Item").put("text", Type.of("String"));
-        release.members("State").put("token", Type.of("long"));
+        release.members("Item").put("text", FieldType.of("String"));
+        release.members("State").put("token", FieldType.of("long"));
         defineMessage(Kind.EVENT);
         defineMessage(Kind.COMMAND);
         for (releases.add(release); releases.size() < RELEASES; releases.add(release)) {
             release = release.next();
             touched.clear();
-            int kinds = random.chance(0.45) ? Change.RENAME.ordinal() : Change.values().length;
+            int kinds = random.chance(0.45) ? List.of(Change.values()).indexOf(Change.RENAME) : Change.values().length;
             for (long left = random.between(2, 7); left > 0; left--) {
                 change(Change.values()[kinds - 1 - random.below(random.chance(0.5) ? kinds : 8)]);
             }
@@ -129,26 +136,26 @@ final class ReleaseChain extends ClassLoader {
         compile();
     }
 
-    private Type scalar() {
-        return Type.of(random.chance(0.2) ? "int" : random.pick(SCALARS));
+    private FieldType scalar() {
+        return FieldType.of(random.chance(0.2) ? "int" : random.pick(SCALARS));
     }
 
     /** The collections of the state itself must be tables. */
-    private Type nested(String owner) {
-        List<Type> types = List.of(
-                Type.of("Part"),
-                Type.of("Figure"),
-                Type.of("List", "Part"),
-                Type.of("Map", "Color", "Part"),
-                Type.of("Map", "Key", "Color"));
+    private FieldType nested(String owner) {
+        List<FieldType> types = List.of(
+                FieldType.of("Part"),
+                FieldType.of("Figure"),
+                FieldType.of("List", "Part"),
+                FieldType.of("Map", "Color", "Part"),
+                FieldType.of("Map", "Key", "Color"));
         return types.get(random.below(owner.equals("State") ? 2 : types.size()));
     }
 
-    private Type table() {
-        return Type.of("Table", random.pick(List.of("int", "long", "String", "Key", "Color")), scalar().id());
+    private FieldType table() {
+        return FieldType.of("Table", random.pick(List.of("int", "long", "String", "Key", "Color")), scalar().id());
     }
 
-    private void define(String id, Kind kind, Type... members) {
+    private void define(String id, Kind kind, FieldType... members) {
         release.shapes.put(id, new Shape(kind, new LinkedHashMap<>()));
         List.of(members).forEach(type -> add(id, type));
         touched.add(id);
@@ -156,11 +163,11 @@ final class ReleaseChain extends ClassLoader {
 
     private void defineMessage(Kind kind) {
         String id = kind.name() + ++lastId;
-        define(id, kind, scalar(), Type.of("String"), nested(id));
-        release.members(id).put("token", Type.of("long"));
+        define(id, kind, scalar(), FieldType.of("String"), nested(id));
+        release.members(id).put("token", FieldType.of("long"));
     }
 
-    private String add(String owner, Type type) {
+    private String add(String owner, FieldType type) {
         String id = "f" + ++lastId;
         release.members(owner).put(id, type);
         release.names.put(id, newName());
@@ -204,7 +211,7 @@ final class ReleaseChain extends ClassLoader {
             case ADD_FIELD ->
                 withSlot(change, inClass, slot -> add(slot.owner, random.chance(0.6) ? scalar() : nested(slot.owner)));
             case ADD_VARYING_FIELD ->
-                withSlot(change, inClass, slot -> release.declared.add(add(slot.owner, Type.of("String"))));
+                withSlot(change, inClass, slot -> release.declared.add(add(slot.owner, FieldType.of("String"))));
             case ADD_COMPONENT ->
                 withSlot(
                         change,
@@ -261,12 +268,12 @@ final class ReleaseChain extends ClassLoader {
     }
 
     private void widen(Slot slot) {
-        Type wide = Type.of(slot.owner.equals("Key") || random.chance(0.5) ? "long" : "double");
+        FieldType wide = FieldType.of(slot.owner.equals("Key") || random.chance(0.5) ? "long" : "double");
         release.members(slot.owner)
                 .put(
                         slot.id,
                         hasKeys(slot, "int")
-                                ? Type.of(
+                                ? FieldType.of(
                                         "Table",
                                         "long",
                                         slot.type.parts().get(1).id())
@@ -313,13 +320,13 @@ final class ReleaseChain extends ClassLoader {
         defineMessage(requireNonNull(release.shapes.remove(slot.owner)).kind());
     }
 
-    private Type resultFor(Type from) {
+    private FieldType resultFor(FieldType from) {
         boolean hasCents = from.id().equals("double") || from.id().equals("BigDecimal");
-        return Type.of(random.chance(0.3) ? "String" : hasCents ? "BigDecimal" : "long");
+        return FieldType.of(random.chance(0.3) ? "String" : hasCents ? "BigDecimal" : "long");
     }
 
     /** The function of all steps. It maps different numbers to different results, and no result to itself but 0. */
-    private static Object converted(Object value, String field, Type to) {
+    private static Object converted(Object value, String field, FieldType to) {
         BigDecimal number = value instanceof String text
                 ? BigDecimal.valueOf(Math.floorMod(text.hashCode(), 1_000))
                 : DrawnRelease.number(value);
@@ -327,12 +334,12 @@ final class ReleaseChain extends ClassLoader {
         return to.id().equals("String") ? "<" + field + ">" + result : result;
     }
 
-    private static Class<Object> inputClass(Type type) {
+    private static Class<Object> inputClass(FieldType type) {
         return (Class<Object>) (type.id().equals("Color") ? "" : DrawnRelease.box(type, BigDecimal.ONE)).getClass();
     }
 
     private void convert(Slot slot) {
-        Type to = resultFor(slot.type);
+        FieldType to = resultFor(slot.type);
         String subject = subject(slot.owner, slot.id);
         Map<Object, Object> enumIds = new HashMap<>();
         release.members("Color").keySet().forEach(id -> enumIds.put(release.name(id), id));
@@ -356,14 +363,14 @@ final class ReleaseChain extends ClassLoader {
 
     private void convertTable(Slot slot) {
         boolean ofKeys = hasKeys(slot, "int") || hasKeys(slot, "long");
-        List<Type> parts = new ArrayList<>(slot.type.parts());
-        Type from = parts.get(ofKeys ? 0 : 1);
+        List<FieldType> parts = new ArrayList<>(slot.type.parts());
+        FieldType from = parts.get(ofKeys ? 0 : 1);
         if (!SCALARS.contains(from.id())) {
             return;
         }
-        Type to = resultFor(from);
+        FieldType to = resultFor(from);
         parts.set(ofKeys ? 0 : 1, to);
-        release.members(slot.owner).put(slot.id, new Type("Table", parts));
+        release.members(slot.owner).put(slot.id, new FieldType("Table", parts));
         release.changes.add(ofKeys ? "conversion of keys" : "conversion of rows");
         String subject = subject(slot.owner, slot.id);
         UnaryOperator<Object> inModel = old -> converted(old, slot.id, to);
@@ -386,7 +393,7 @@ final class ReleaseChain extends ClassLoader {
     }
 
     private void fill(Slot slot) {
-        Type to = resultFor(slot.type);
+        FieldType to = resultFor(slot.type);
         String id = add(slot.owner, to);
         String subject = subject(slot.owner, id);
         DrawnRelease current = release;

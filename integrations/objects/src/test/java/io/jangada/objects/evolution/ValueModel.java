@@ -4,8 +4,8 @@ import static io.jangada.objects.evolution.DrawnRelease.asMap;
 import static io.jangada.objects.evolution.DrawnRelease.at;
 
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.evolution.DrawnRelease.FieldType;
 import io.jangada.objects.evolution.DrawnRelease.Kind;
-import io.jangada.objects.evolution.DrawnRelease.Type;
 import io.jangada.testkit.sim.SimRandom;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -273,12 +273,12 @@ final class ValueModel {
                     .toList());
         }
 
-        private Object draw(Type type, String field) {
+        private Object draw(FieldType type, String field) {
             return release.draw(type, field, random, usesNewValues ? 2 : 1);
         }
 
         private Object message(Kind kind, int token, Map<Integer, Stored> all) {
-            Type type = Type.of(release.all(kind).get(0));
+            FieldType type = FieldType.of(release.all(kind).get(0));
             Object value = draw(type, "");
             asMap(value).put("token", DrawnRelease.number(token));
             all.put(token, new Stored(release, value));
@@ -287,7 +287,7 @@ final class ValueModel {
 
         /** @param way for a table: 0 puts a row, 1 removes one, and the others change one */
         private void edit(Object object, Object model, String field, int way) {
-            Type type = release.type((String) at(model, ""), field);
+            FieldType type = release.type((String) at(model, ""), field);
             if (!type.id().equals("Table")) {
                 Object value = draw(type, field);
                 release.set(object, field, release.build(type, value));
@@ -296,7 +296,7 @@ final class ValueModel {
             }
             Map<Object, Object> table = asMap(release.get(object, field));
             Map<Object, Object> rows = asMap(at(model, field));
-            Type rowType = type.parts().get(1);
+            FieldType rowType = type.parts().get(1);
             boolean isNew = way == 0 || rows.isEmpty();
             Object key = isNew ? draw(type.parts().get(0), field) : random.pick(List.copyOf(rows.keySet()));
             Object realKey = release.build(type.parts().get(0), key);

@@ -140,7 +140,7 @@ final class MovingRun {
             }
         }
         if (random.chance(0.5)) {
-            command.get();
+            CompletableFuture<byte[]> unused = command.get();
             runUntil(() -> false, random.exponential(8 * MILLI));
         }
         client.kill();

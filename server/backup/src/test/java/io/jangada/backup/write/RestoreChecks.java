@@ -172,12 +172,12 @@ final class RestoreChecks implements ReplayReport {
                 branches.add(restore(archive, branch, RestoreGoal.LATEST));
             }
         }
-        require(branches.contains(last), "no branch has the running cluster", refusal.getMessage());
+        require(branches.contains(last), "no branch has the running cluster", refusal);
     }
 
     private boolean isFork(ArchiveException refusal) {
         boolean isFork = String.valueOf(refusal.getMessage()).contains("has forked");
-        require(!isFork || mayFork(), "a refusal without a fork", refusal.getMessage());
+        require(!isFork || mayFork(), "a refusal without a fork", refusal);
         forkRefusals += isFork ? 1 : 0;
         return isFork;
     }

@@ -1,5 +1,6 @@
 package io.jangada.verify.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -27,8 +28,8 @@ final class HistoryOnFullDiskTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void noPutFails(@TempDir Path folder) {
         try (Mount disk = Mount.small(folder.resolve("n1"), DISK_MEGABYTES);
-                RealCluster cluster =
-                        RealCluster.start(1, 0, disk.folder().getParent(), List.of("--request-timeout=60000"));
+                RealCluster cluster = RealCluster.start(
+                        1, 0, requireNonNull(disk.folder().getParent()), List.of("--request-timeout=60000"));
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             byte[] value = new byte[1 << 20];
             new Random(1).nextBytes(value);

@@ -181,7 +181,7 @@ final class BrowserTab implements AutoCloseable {
         await("document.querySelector(%s)?.innerText.includes(%s)", selector, part);
     }
 
-    /** Waits until the data in an element is {@code live}, {@code stale} or {@code unknown}. */
+    /** Waits until the data in an element is "live", "stale" or "unknown". */
     void awaitState(String within, String state) {
         await("document.querySelector(%s + ' .reading')?.dataset.state === %s", within, state);
     }

@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class SecretTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Consumer<ProtectedBuilder<?>> DEFAULT = builder -> {};
 
     private final Path folder;
     private final Path secret;
@@ -195,7 +194,7 @@ final class SecretTest {
 
     @Test
     void onLoopbackOnlyTheSecretOfTheUserOpensThePorts() throws IOException {
-        start(0, 1, DEFAULT);
+        start(0, 1, builder -> {});
         write(own(client().connect()));
         GroupAdmin admin = GroupAdmin.of(admins.subList(0, 1));
         assertThat(admin.members(GroupId.FIRST).membership().voters()).hasSize(1);
@@ -212,14 +211,14 @@ final class SecretTest {
 
     @Test
     void aPeerWithoutTheSecretIsNeverHeard() throws IOException {
-        RaftNode<?> first = start(0, 2, DEFAULT);
+        RaftNode<?> first = start(0, 2, builder -> {});
         for (Consumer<ProtectedBuilder<?>> other :
                 List.<Consumer<ProtectedBuilder<?>>>of(ProtectedBuilder::insecure, each -> each.secret(secret))) {
             RaftNode<?> stranger = start(1, 2, other);
             assertThatThrownBy(stranger.barrier(Duration.ofSeconds(2))::join).hasMessageContaining("leader");
             assertThat(first.status().raft().term()).isLessThanOrEqualTo(1);
         }
-        start(1, 2, DEFAULT).barrier(MINUTE).join();
+        start(1, 2, builder -> {}).barrier(MINUTE).join();
     }
 
     private record Certificates(Path own, Path key, Path authority) {}
