@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(2_400)
 final class DeprecatedModeTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final int MAX_COMMAND_BYTES = 1_000;
     private static String oldProgram = "";
 
     private final List<String> addresses = FreePorts.addresses(3);
@@ -94,9 +95,8 @@ final class DeprecatedModeTest {
 
     private Replicated<Jobs> start(int number) throws IOException {
         Replicated.Builder<Jobs> builder = Replicated.transactional(() -> new Jobs(new Table<>()));
-        // The state needs several pieces.
         Replicated<Jobs> member = QueueProgram.member(builder, addresses, number, folder.resolve("data" + number))
-                .node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(400)))
+                .node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(MAX_COMMAND_BYTES)))
                 .start();
         members.add(member);
         return member;
@@ -118,7 +118,9 @@ final class DeprecatedModeTest {
 
     @Test
     void membersWithDifferentTailsGetTheOldStateAndKeepTheWayBack() throws IOException {
-        String content = runOld("data%d", "z", "b", "snapshot1", "z", "stop", "fail", "a", "snapshot0", "fail", "kill");
+        // With this name in a row and in two events, the state needs several pieces.
+        String z = "z".repeat(MAX_COMMAND_BYTES / 2);
+        String content = runOld("data%d", z, "b", "snapshot1", z, "stop", "fail", "a", "snapshot0", "fail", "kill");
 
         assertMovesTo(content, 6);
 
