@@ -22,10 +22,10 @@
 
     <curator.version>5.9.0</curator.version>
     <jraft.version>1.4.1</jraft.version>
-    <kryo.version>5.6.2</kryo.version>
-    <microraft.version>0.7</microraft.version>
-    <ratis.version>3.3.0</ratis.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <kryo.version>5.7.1</kryo.version>
+    <microraft.version>0.9</microraft.version>
+    <ratis.version>3.3.1</ratis.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
 
     <!-- The versions that SOFAJRaft uses. The parent would otherwise replace them by those of Jangada. -->
     <jctools.version>2.1.1</jctools.version>
@@ -138,7 +138,7 @@
       <!-- The server of ZooKeeper needs it, but does not declare it. -->
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.7</version>
+      <version>1.1.10.13</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -19,7 +19,7 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-integration.version>7.2.1</spring-integration.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <jackson.version>2.23</jackson.version>
   </properties>
 

@@ -162,7 +162,7 @@
         <!-- Sets the property buildNumber to the commit, for ProductVersion. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>buildnumber-maven-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <configuration>
           <shortRevisionLength>8</shortRevisionLength>
           <revisionOnScmFailure>unknown</revisionOnScmFailure>
