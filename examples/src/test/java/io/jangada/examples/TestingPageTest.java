@@ -22,8 +22,9 @@ final class TestingPageTest {
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .toList();
-        assertThat(blocks).hasSize(4).allSatisfy(block -> assertThat(withoutIndentation(tests))
-                .contains(withoutIndentation(block)));
+        assertThat(blocks)
+                .hasSize(4)
+                .allSatisfy(block -> assertThat(withoutIndentation(tests)).contains(withoutIndentation(block)));
     }
 
     private static String withoutIndentation(String code) {

@@ -47,8 +47,8 @@ class CustomPartsTest {
 
     /** Returns a part that records when it is closed. */
     private <T> T watched(Class<T> port, T part) {
-        return port.cast(
-                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, values) -> {
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(), new Class<?>[] {port}, (proxy, method, values) -> {
                     if (method.getName().equals("close")) {
                         closed.add(port.getSimpleName());
                     }

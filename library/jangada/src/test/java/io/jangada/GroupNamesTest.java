@@ -248,9 +248,10 @@ class GroupNamesTest {
                     () -> add(node, NodeId.of(2), "0.0.0.0:1"),
                     () -> add(node, NodeId.NONE, "n2:1"),
                     () -> node.reconfigure(settings -> settings.withRequestTimeout(Duration.ZERO)));
-            assertThat(invalid).allSatisfy(call -> assertThatThrownBy(call)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith(PREFIX));
+            assertThat(invalid)
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(IllegalArgumentException.class)
+                            .hasMessageStartingWith(PREFIX));
         }
     }
 
@@ -266,9 +267,10 @@ class GroupNamesTest {
                     () -> builder.requestTimeout(Duration.ZERO),
                     () -> builder.clockDriftPercent(51),
                     () -> builder.retainedSnapshots(0));
-            assertThat(invalid).allSatisfy(call -> assertThatThrownBy(call)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith(PREFIX));
+            assertThat(invalid)
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(IllegalArgumentException.class)
+                            .hasMessageStartingWith(PREFIX));
             assertThatThrownBy(builder::inMemory).hasMessageStartingWith(PREFIX);
         }
     }
@@ -306,7 +308,8 @@ class GroupNamesTest {
         assertThatThrownBy(request::join)
                 .cause()
                 .hasMessageStartingWith(PREFIX)
-                .isInstanceOfSatisfying(RaftException.class, failure -> assertThat(failure.group())
-                        .contains(GROUP));
+                .isInstanceOfSatisfying(
+                        RaftException.class,
+                        failure -> assertThat(failure.group()).contains(GROUP));
     }
 }

@@ -161,8 +161,9 @@ class HostLogTest {
         try (Stream<Path> files = Files.list(folderOf(FIRST));
                 LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
             assertThat(files.map(Path::toString)).hasSize(1).allMatch(name -> name.endsWith(".snapshot"));
-            assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
-                    .isEmpty());
+            assertThat(inspection.snapshots())
+                    .singleElement()
+                    .matches(line -> line.defect().isEmpty());
         }
     }
 
@@ -197,8 +198,9 @@ class HostLogTest {
                 assertThat(start(host, FIRST, lines, 0).read(lines::all).join()).containsExactly("a", "b");
             }
             try (LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
-                assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
-                        .isEmpty());
+                assertThat(inspection.snapshots())
+                        .singleElement()
+                        .matches(line -> line.defect().isEmpty());
             }
         }
     }

@@ -62,8 +62,9 @@ class MemberListTest {
     }
 
     private String awaitText(int instance, String part) throws Exception {
-        return String.valueOf(await(node(instance), status -> String.valueOf(status.waitingFor())
-                        .contains(part))
+        return String.valueOf(await(
+                        node(instance),
+                        status -> String.valueOf(status.waitingFor()).contains(part))
                 .waitingFor());
     }
 

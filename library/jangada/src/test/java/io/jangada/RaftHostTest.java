@@ -120,8 +120,9 @@ class RaftHostTest {
                         (group, builder) -> builder.requestTimeout(MINUTE)));
 
         assertThat(threads.contains(Thread.currentThread())).isEqualTo(!parallel);
-        assertThat(List.of(FIRST, SECOND)).allMatch(group -> "2"
-                .equals(host.node(group).orElseThrow().propose(LINE).join()));
+        assertThat(List.of(FIRST, SECOND))
+                .allMatch(group ->
+                        "2".equals(host.node(group).orElseThrow().propose(LINE).join()));
     }
 
     @Test

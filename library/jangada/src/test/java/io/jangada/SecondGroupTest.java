@@ -117,7 +117,9 @@ class SecondGroupTest {
         rig.start(
                 single(1).cluster(new ClusterId(2)).directory(rig.path("other")).join());
         start(2, "new", false, Timing.DEFAULT);
-        Outcomes.await(start(3, "new", false, Timing.DEFAULT), status -> String.valueOf(status.waitingFor())
-                .matches(".*\\(node 1 at [^;]*: it has not answered\\).*"));
+        Outcomes.await(
+                start(3, "new", false, Timing.DEFAULT),
+                status ->
+                        String.valueOf(status.waitingFor()).matches(".*\\(node 1 at [^;]*: it has not answered\\).*"));
     }
 }

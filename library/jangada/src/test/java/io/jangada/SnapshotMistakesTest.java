@@ -92,8 +92,9 @@ class SnapshotMistakesTest {
             assertThat(live).exists();
             assertThat(state.isFrozen()).isTrue();
             Files.writeString(live, "new");
-            SnapshotFolder.read(state.files(), folder -> assertThat(folder.resolve("link/live"))
-                    .hasContent("old"));
+            SnapshotFolder.read(
+                    state.files(),
+                    folder -> assertThat(folder.resolve("link/live")).hasContent("old"));
         }
         assertThatThrownBy(
                         () -> SnapshotFolder.write(folder -> Files.createSymbolicLink(folder.resolve("link"), folder)))

@@ -191,8 +191,10 @@ class SplitBrainTest {
         rig.stopAll();
         rig.start(builder(2, 2, 3).membersMoved(true));
         RaftNode<String> first = rig.start(builder(1, 2, 3).membersMoved(true));
-        await(first, status -> status.raft().currentMembership().info().values().stream()
-                .allMatch(info -> addresses.indexOf(info.address()) >= 3));
+        await(
+                first,
+                status -> status.raft().currentMembership().info().values().stream()
+                        .allMatch(info -> addresses.indexOf(info.address()) >= 3));
         assertThat(write(first)).isEqualTo("2");
     }
 

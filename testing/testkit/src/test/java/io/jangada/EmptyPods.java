@@ -89,8 +89,9 @@ final class EmptyPods {
     }
 
     private void requireNoGroup(List<OperatedMachine> erased, long millis) {
-        boolean founded = world.await(millis, () -> erased.stream()
-                .anyMatch(pod -> requireNonNull(pod.data()).leads()));
+        boolean founded = world.await(
+                millis,
+                () -> erased.stream().anyMatch(pod -> requireNonNull(pod.data()).leads()));
         world.require(!founded, "AllFoundersEmpty", "erased pods have founded a second group");
     }
 }

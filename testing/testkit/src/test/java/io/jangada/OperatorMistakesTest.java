@@ -68,8 +68,10 @@ class OperatorMistakesTest {
     }
 
     private void assertReady(int... numbers) {
-        assertThat(world.await(60_000, () -> Arrays.stream(numbers)
-                        .allMatch(number -> machine(number).status().ready())))
+        assertThat(world.await(
+                        60_000,
+                        () -> Arrays.stream(numbers)
+                                .allMatch(number -> machine(number).status().ready())))
                 .as(world::describe)
                 .isTrue();
     }

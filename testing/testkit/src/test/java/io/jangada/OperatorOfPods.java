@@ -201,8 +201,10 @@ final class OperatorOfPods {
         }
         group.awaitReady(pods);
         world.require(
-                world.await(20_000, () -> pods.stream()
-                        .allMatch(pod -> pod.members().members().size() == 3)),
+                world.await(
+                        20_000,
+                        () -> pods.stream()
+                                .allMatch(pod -> pod.members().members().size() == 3)),
                 "Healing",
                 old + " is still a member");
         old.kill();
@@ -493,8 +495,9 @@ final class OperatorOfPods {
         }
         for (int left = transfers; left > 0; left--) {
             NodeId next = lost.get(left % lost.size()).status().raft().self();
-            lost.stream().filter(pod -> pod.status().raft().leads()).forEach(pod -> requireNonNull(pod.node)
-                    .transferLeadership(next, Duration.ofSeconds(1)));
+            lost.stream()
+                    .filter(pod -> pod.status().raft().leads())
+                    .forEach(pod -> requireNonNull(pod.node).transferLeadership(next, Duration.ofSeconds(1)));
             group.pass(300);
         }
         return overtakes;
@@ -521,9 +524,10 @@ final class OperatorOfPods {
     private Matcher advice(OperatedMachine machine, Pattern pattern) {
         Matcher found = pattern.matcher("");
         world.require(
-                world.await(20_000, () -> found.reset(
-                                String.valueOf(machine.status().waitingFor()))
-                        .find()),
+                world.await(
+                        20_000,
+                        () -> found.reset(String.valueOf(machine.status().waitingFor()))
+                                .find()),
                 "RecoveryWins",
                 "the advice lacks " + pattern);
         return found;

@@ -176,9 +176,10 @@ final class OperatorOfRestores {
             survivor.restart();
             Matcher file = FILE.matcher("");
             world.require(
-                    world.await(20_000, () -> file.reset(
-                                    String.valueOf(survivor.status().waitingFor()))
-                            .find()),
+                    world.await(
+                            20_000,
+                            () -> file.reset(String.valueOf(survivor.status().waitingFor()))
+                                    .find()),
                     "Healing",
                     "the survivor has no advice");
             survivor.disk.replace(file.group(), new byte[0]);

@@ -20,8 +20,10 @@ class ReadinessTest {
             machine.settings = builder -> builder.members(list.self(machine.address()));
             machine.restart();
         }
-        assertThat(world.await(20_000, () -> machines.stream()
-                        .allMatch(machine -> machine.status().ready())))
+        assertThat(world.await(
+                        20_000,
+                        () -> machines.stream()
+                                .allMatch(machine -> machine.status().ready())))
                 .isTrue();
         for (OperatedMachine machine : machines) {
             machine.erase();

@@ -76,9 +76,10 @@ public final class LogBench extends BenchOptions {
                 .addProfiler(GCProfiler.class)
                 .verbosity(VerboseMode.SILENT);
         for (RunResult result : new Runner(options.build()).run()) {
-            result.getSecondaryResults().forEach((name, value) -> measured.computeIfAbsent(
-                            key(benchmark, size, name), unused -> new ArrayList<>())
-                    .add(value.getScore()));
+            result.getSecondaryResults()
+                    .forEach((name, value) -> measured.computeIfAbsent(
+                                    key(benchmark, size, name), unused -> new ArrayList<>())
+                            .add(value.getScore()));
         }
     }
 

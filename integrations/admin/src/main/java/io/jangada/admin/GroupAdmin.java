@@ -215,8 +215,10 @@ public final class GroupAdmin {
 
     /** Writes a backup with every acknowledged command to a new file, which is verified and durable. */
     public void download(GroupId group, Path file) {
-        download(Request.of(Action.DOWNLOAD, group), file, survey -> survey.holders()
-                .get(0));
+        download(
+                Request.of(Action.DOWNLOAD, group),
+                file,
+                survey -> survey.holders().get(0));
     }
 
     /**

@@ -73,8 +73,9 @@ record GroupSurvey(
     /** Returns the reports in which each lag refers to the commit index of the whole group. */
     List<HostReport> withLags() {
         Map<GroupId, Long> committed = new HashMap<>();
-        hosts.values().forEach(host -> host.replicas()
-                .forEach(each -> committed.merge(each.group(), each.appliedIndex() + each.lag(), Math::max)));
+        hosts.values()
+                .forEach(host -> host.replicas()
+                        .forEach(each -> committed.merge(each.group(), each.appliedIndex() + each.lag(), Math::max)));
         Function<Replica, Replica> lagging = each -> new Replica(
                 each.group(),
                 each.role(),

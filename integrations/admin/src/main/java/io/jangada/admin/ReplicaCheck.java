@@ -29,10 +29,11 @@ final class ReplicaCheck {
     /** Returns the problems of the wanted groups. Those that an election or a catch-up can end are safe to retry. */
     static List<AdminException> problems(GroupSurvey survey, Predicate<GroupId> wanted) {
         Map<GroupId, Map<NodeId, Replica>> groups = new TreeMap<>(Comparator.comparingLong(GroupId::value));
-        survey.hosts().forEach((id, host) -> host.replicas().stream()
-                .filter(each -> wanted.test(each.group()))
-                .forEach(each -> groups.computeIfAbsent(each.group(), key -> new TreeMap<>())
-                        .put(id, each)));
+        survey.hosts()
+                .forEach((id, host) -> host.replicas().stream()
+                        .filter(each -> wanted.test(each.group()))
+                        .forEach(each -> groups.computeIfAbsent(each.group(), key -> new TreeMap<>())
+                                .put(id, each)));
         List<AdminException> problems = new ArrayList<>();
         Set<NodeId> unseen = new TreeSet<>();
         groups.forEach((group, replicas) -> {

@@ -240,8 +240,10 @@ final class OperatorSimulation {
         } else {
             creations.forEach(this::create);
             if (moves.isEmpty()) {
-                assertThat(created).as("successful creations").isNotEmpty().allMatch(each -> each.hosts()
-                        .equals(holders()));
+                assertThat(created)
+                        .as("successful creations")
+                        .isNotEmpty()
+                        .allMatch(each -> each.hosts().equals(holders()));
             }
             repeatMoves();
             requireService();

@@ -203,8 +203,9 @@ final class RebuildSimulationTest {
             hosts.admin.download(GROUP, folder.resolve("backup"));
             hosts.spoil(2);
             hosts.admin.compare(GROUP);
-            assertThat(hosts.admin.check(GROUP::equals)).isNotEmpty().allMatch(problem -> problem.toString()
-                    .contains("group rebuild"));
+            assertThat(hosts.admin.check(GROUP::equals))
+                    .isNotEmpty()
+                    .allMatch(problem -> problem.toString().contains("group rebuild"));
 
             hosts.admin.rollBack(GROUP, folder.resolve("backup"));
             // The comparison that clears the suspects follows the restore.

@@ -314,8 +314,9 @@ public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuil
         if (node != null && directory != null) {
             started.instance.client.keepWritesIn(directory.resolve("repeated-writes"));
         } else if (node == null && role != null) {
-            role.watch(started.instance, (own, opened) -> startMember(own, loop, opened)
-                    .plain());
+            role.watch(
+                    started.instance,
+                    (own, opened) -> startMember(own, loop, opened).plain());
         }
         return started;
     }

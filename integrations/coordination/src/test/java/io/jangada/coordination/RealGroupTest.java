@@ -191,8 +191,9 @@ final class RealGroupTest {
             assertThat(lonely.lock("a").tryLock()).isFalse();
             assertThat(lonely.status().connected()).isFalse();
             assertThatThrownBy(() -> lonely.counter("c").addAndGet(1))
-                    .isInstanceOfSatisfying(RaftException.class, why -> assertThat(why.safeToRetry())
-                            .isTrue());
+                    .isInstanceOfSatisfying(
+                            RaftException.class,
+                            why -> assertThat(why.safeToRetry()).isTrue());
             assertThatThrownBy(() -> lonely.map("m").owned().put("k", "v")).hasMessageContaining("majority");
         }
     }

@@ -58,8 +58,11 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
                 "Groups whose state on this host may be wrong",
                 () -> host.get().divergences().size());
         bytes(meters, "memory.used", "Memory of all groups", now -> now.memory().usedBytes());
-        bytes(meters, "memory.limit", "Limit of that memory", now -> now.memory()
-                .limitBytes());
+        bytes(
+                meters,
+                "memory.limit",
+                "Limit of that memory",
+                now -> now.memory().limitBytes());
         total(meters, "memory.rejected", "requests", now -> now.memory().rejectedRequests());
         total(meters, "memory.dropped", "messages", now -> now.memory().droppedMessages());
         total(meters, "net.sent", "bytes", now -> now.traffic().sentBytes());

@@ -22,15 +22,20 @@ record StatusGauges(RaftNode<?> node) {
         registry.seconds(
                 "jangada.leader.contact", none, "Time since the last message of a leader", this::contactSeconds);
         raft(registry, "jangada.term", "Current term", RaftStatus::term);
-        raft(registry, "jangada.members", "Members of the group", raft -> raft.currentMembership()
-                .members()
-                .size());
+        raft(
+                registry,
+                "jangada.members",
+                "Members of the group",
+                raft -> raft.currentMembership().members().size());
         raft(registry, "jangada.log.first", "First entry in the log", RaftStatus::firstIndex);
         raft(registry, "jangada.log.last", "Last entry in the log", RaftStatus::lastIndex);
         raft(registry, "jangada.log.committed", "Last committed entry", RaftStatus::commitIndex);
         raft(registry, "jangada.log.snapshot", "Last entry in the newest snapshot", RaftStatus::snapshotIndex);
-        registry.gauge("jangada.log.applied", none, "Last applied entry", () -> node.status()
-                .appliedIndex());
+        registry.gauge(
+                "jangada.log.applied",
+                none,
+                "Last applied entry",
+                () -> node.status().appliedIndex());
     }
 
     private void raft(TaggedRegistry registry, String name, String description, ToLongFunction<RaftStatus> value) {

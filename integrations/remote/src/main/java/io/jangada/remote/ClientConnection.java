@@ -185,14 +185,13 @@ final class ClientConnection extends Connection {
 
     @Override
     public boolean admit(FrameType type, long request, int bodyBytes) throws ProtocolException {
-        boolean expected =
-                switch (type) {
-                    case WELCOME, REFUSAL -> welcome == null;
-                    case PING, RESULT, FAILURE -> welcome != null;
-                    case VIEW, SESSION -> welcome != null && !client.forHosts();
-                    case GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> welcome != null && client.forHosts();
-                    case HELLO, COMMAND, GROUP_COMMAND, QUERY, SELECT, WATCH -> false;
-                };
+        boolean expected = switch (type) {
+            case WELCOME, REFUSAL -> welcome == null;
+            case PING, RESULT, FAILURE -> welcome != null;
+            case VIEW, SESSION -> welcome != null && !client.forHosts();
+            case GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> welcome != null && client.forHosts();
+            case HELLO, COMMAND, GROUP_COMMAND, QUERY, SELECT, WATCH -> false;
+        };
         if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);
         }

@@ -75,17 +75,15 @@ final class ServerConnection extends Connection {
         if (hasEnded()) {
             return false;
         }
-        boolean expected =
-                switch (type) {
-                    case HELLO -> version == 0;
-                    case PING -> version != 0;
-                    case SELECT, WATCH -> version >= FrameType.HOST_VERSION;
-                    case COMMAND -> version == FrameType.GROUP_VERSION;
-                    case GROUP_COMMAND -> version >= FrameType.HOST_VERSION && selected != null;
-                    case QUERY -> selected != null;
-                    case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION ->
-                        false;
-                };
+        boolean expected = switch (type) {
+            case HELLO -> version == 0;
+            case PING -> version != 0;
+            case SELECT, WATCH -> version >= FrameType.HOST_VERSION;
+            case COMMAND -> version == FrameType.GROUP_VERSION;
+            case GROUP_COMMAND -> version >= FrameType.HOST_VERSION && selected != null;
+            case QUERY -> selected != null;
+            case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> false;
+        };
         if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);
         }

@@ -77,8 +77,9 @@ class CommandCountsTest {
     void aServerCopiesACommandThreeTimes() throws Exception {
         RemoteClient<String> client = group.connect(group.serve(1));
         byte[] command = bytes("x".repeat(8_000));
-        Runnable load = () -> Stream.generate(() -> command).limit(COMMANDS).forEach(each -> client.propose(each)
-                .join());
+        Runnable load = () -> Stream.generate(() -> command)
+                .limit(COMMANDS)
+                .forEach(each -> client.propose(each).join());
         load.run();
         long before = bytesOfServers();
         load.run();

@@ -31,8 +31,9 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
 
     RawClient greet() throws IOException {
         assertThat(ask(new FrameBody.Hello(1, 9, "default")))
-                .isInstanceOfSatisfying(FrameBody.Welcome.class, welcome -> assertThat(welcome.version())
-                        .isOne());
+                .isInstanceOfSatisfying(
+                        FrameBody.Welcome.class,
+                        welcome -> assertThat(welcome.version()).isOne());
         return this;
     }
 

@@ -152,8 +152,9 @@ class RemoteClientTest {
         expireSessions();
         proxy.heal();
         assertThat(failure(result))
-                .isInstanceOfSatisfying(SessionExpiredException.class, why -> assertThat(why.safeToRetry())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        SessionExpiredException.class,
+                        why -> assertThat(why.safeToRetry()).isFalse());
         assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
     }
 

@@ -288,8 +288,9 @@ class RemoteHostsTest {
         closed.propose(bytes("a")).join();
         closed.close();
         assertThat(failure(closed.propose(bytes("b"))))
-                .isInstanceOfSatisfying(NodeClosedException.class, why -> assertThat(why.group())
-                        .contains(SEVEN));
+                .isInstanceOfSatisfying(
+                        NodeClosedException.class,
+                        why -> assertThat(why.group()).contains(SEVEN));
         assertThat(read(hosts.group(EIGHT), "")).isEqualTo("eight");
         assertThat(hosts.group(SEVEN).propose(bytes("c")).join()).isEqualTo("2");
         hosts.close();

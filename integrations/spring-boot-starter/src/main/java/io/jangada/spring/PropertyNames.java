@@ -93,9 +93,10 @@ record PropertyNames(ConfigurableEnvironment environment) {
                 ? CoordinationProperties.PREFIX + ".client-tls"
                 : "jangada.tls";
         if (plain.matches(".*(TLS|TSL|SSL|CERT|BUNDLE).*")
-                && Stream.of(".bundle", ".certificate").noneMatch(key -> Binder.get(environment)
-                        .bind(tls + key, String.class)
-                        .isBound())) {
+                && Stream.of(".bundle", ".certificate")
+                        .noneMatch(key -> Binder.get(environment)
+                                .bind(tls + key, String.class)
+                                .isBound())) {
             throw new IllegalStateException("Cannot start: " + name + " is unknown, and TLS is off. Set "
                     + asVariable(tls, "") + "_BUNDLE, or _CERTIFICATE, _KEY and _AUTHORITIES. Otherwise rename it");
         }

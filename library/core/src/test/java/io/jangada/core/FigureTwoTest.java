@@ -118,10 +118,12 @@ class FigureTwoTest {
     @DisplayName("AppendEntries 2: rejected if the log has no entry at the previous index with the previous term")
     void appendThatDoesNotMatchIsRejected() {
         Core core = Core.following();
-        assertThat(core.receive(append(4, 4, 4, 0)).promises()).allSatisfy(promise -> assertThat(promise.message())
-                .isEqualTo(AppendResponse.refused(ME, A, 4, 4, 4, 3)));
-        assertThat(core.receive(append(4, 3, 3, 0)).promises()).allSatisfy(promise -> assertThat(promise.message())
-                .isEqualTo(AppendResponse.refused(ME, A, 4, 3, 1, 2)));
+        assertThat(core.receive(append(4, 4, 4, 0)).promises())
+                .allSatisfy(
+                        promise -> assertThat(promise.message()).isEqualTo(AppendResponse.refused(ME, A, 4, 4, 4, 3)));
+        assertThat(core.receive(append(4, 3, 3, 0)).promises())
+                .allSatisfy(
+                        promise -> assertThat(promise.message()).isEqualTo(AppendResponse.refused(ME, A, 4, 3, 1, 2)));
     }
 
     @Test

@@ -85,8 +85,9 @@ class TermGateTest {
             Effects effects = core.receive(new VoteResponse(A, ME, 9, false));
             core.expectRole(RoleName.FOLLOWER, 9);
             WriteBatch write = effects.write();
-            assertThat(write).isNotNull().satisfies(batch -> assertThat(batch.hardState())
-                    .isEqualTo(new HardState(9, NodeId.NONE)));
+            assertThat(write)
+                    .isNotNull()
+                    .satisfies(batch -> assertThat(batch.hardState()).isEqualTo(new HardState(9, NodeId.NONE)));
             assertThat(effects.promises()).isEmpty();
         }
         Core leader = Core.leader();
@@ -130,14 +131,13 @@ class TermGateTest {
     void invalidMessagesAreIgnoredOrRejected() {
         for (long seed = 0; seed < Seeds.count(3_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            Core core =
-                    switch (random.nextInt(5)) {
-                        case 0 -> Core.following();
-                        case 1 -> Core.preCandidate();
-                        case 2 -> Core.candidate();
-                        case 3 -> Core.leader();
-                        default -> Core.settledLeader();
-                    };
+            Core core = switch (random.nextInt(5)) {
+                case 0 -> Core.following();
+                case 1 -> Core.preCandidate();
+                case 2 -> Core.candidate();
+                case 3 -> Core.leader();
+                default -> Core.settledLeader();
+            };
             for (int i = 0; i < 40; i++) {
                 long before = core.raft.status().commitIndex();
                 core.receive(nonsense(random));

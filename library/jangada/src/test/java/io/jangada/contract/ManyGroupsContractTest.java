@@ -70,8 +70,9 @@ final class ManyGroupsContractTest {
                     group -> group.executor(Runnable::run),
                     Jangada::inMemory);
             for (UnaryOperator<Jangada<String>> setting : ofTheHost) {
-                assertThatRuntimeException().isThrownBy(() -> setting.apply(host.group(OTHER, new WordList()))
-                        .start());
+                assertThatRuntimeException()
+                        .isThrownBy(() ->
+                                setting.apply(host.group(OTHER, new WordList())).start());
             }
         }
     }

@@ -72,8 +72,9 @@ final class ProposalsContractTest {
                         .thenCompose(result -> node.propose(bytes("b")))
                         .get())
                 .isEqualTo("a b");
-        failure(IllegalStateException.class, node.read(() -> node.propose(bytes("c"))
-                .join()));
+        failure(
+                IllegalStateException.class,
+                node.read(() -> node.propose(bytes("c")).join()));
         assertThat(propose(node, "d")).endsWith("d");
     }
 }

@@ -287,8 +287,10 @@ class RisingPositionsTest {
                     .start();
         }
         MemberList list = MemberList.of(List.of("n1:1")).self("n1:1");
-        return start(name, orders, builder -> (kind.equals("list") ? builder.members(list) : builder.self(1, "n1:1"))
-                .initialState(file));
+        return start(
+                name,
+                orders,
+                builder -> (kind.equals("list") ? builder.members(list) : builder.self(1, "n1:1")).initialState(file));
     }
 
     private RaftNode<String> startAlone(String name, boolean inFolder) throws IOException {

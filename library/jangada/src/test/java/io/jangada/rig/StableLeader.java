@@ -23,10 +23,11 @@ public final class StableLeader {
         nodes.forEach(node -> node.readBarrier().join());
         nodes.forEach(node -> node.reconfigure(settings -> settings.withTiming(PATIENT)));
         // An election may have ended the term meanwhile. The next one needs short timeouts.
-        boolean served = nodes.stream().allMatch(node -> node.readBarrier()
-                .thenApply(index -> true)
-                .completeOnTimeout(false, 5, TimeUnit.SECONDS)
-                .join());
+        boolean served = nodes.stream()
+                .allMatch(node -> node.readBarrier()
+                        .thenApply(index -> true)
+                        .completeOnTimeout(false, 5, TimeUnit.SECONDS)
+                        .join());
         return nodes.stream()
                 .filter(node -> served && node.status().raft().leads())
                 .findAny()

@@ -372,8 +372,10 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     /** As {@link #allMembersUpgraded}, but omits the members that this leader cannot reach. */
     public CompletableFuture<Boolean> reachableMembersUpgraded() {
         long sinceNanos = clock.nanoTime();
-        return checks.afterRead(Long.MAX_VALUE, writer::read, (future, turn) -> releases.get()
-                .requestOfReachable(sinceNanos, future, turn));
+        return checks.afterRead(
+                Long.MAX_VALUE,
+                writer::read,
+                (future, turn) -> releases.get().requestOfReachable(sinceNanos, future, turn));
     }
 
     /** Returns whether a member that answers has recorded this number of a backup as the origin of its data folder. */

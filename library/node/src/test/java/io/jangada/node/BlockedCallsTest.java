@@ -268,9 +268,10 @@ class BlockedCallsTest {
         assertThat(get(all.get(1))).isEqualTo("b#3");
         assertThat(get(all.get(2))).isEqualTo("c#4");
         assertThatThrownBy(() -> get(last)).hasCauseInstanceOf(RaftException.class);
-        assertThat(log.list).anySatisfy(event -> assertThat(event.getFormattedMessage())
-                .contains("is closed, but a callback of propose")
-                .contains("BlockedCallsTest.block"));
+        assertThat(log.list)
+                .anySatisfy(event -> assertThat(event.getFormattedMessage())
+                        .contains("is closed, but a callback of propose")
+                        .contains("BlockedCallsTest.block"));
         assertThat(all.get(0)).isNotDone();
         release.countDown();
         assertThat(get(all.get(0))).isEqualTo("a#2");

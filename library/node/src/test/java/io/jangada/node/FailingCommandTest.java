@@ -25,12 +25,13 @@ class FailingCommandTest {
         List<CompletableFuture<?>> answers =
                 List.of(failed.takeSnapshot(), failed.read(ReadLevel.LOCAL, () -> 1), failed.propose(Group.bytes("b")));
         failed.workers().forEach(worker -> worker.runOnce(0));
-        assertThat(answers).allSatisfy(answer -> assertThat(Outcome.failureOf(answer))
-                .isInstanceOf(NodeFailedException.class)
-                .hasMessageContaining("the command at index 2 (term 1, 6 bytes)")
-                .hasMessageContaining(
-                        "upgrade this node. Otherwise correct the state machine so that it returns a result")
-                .hasCauseInstanceOf(AssertionError.class));
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(Outcome.failureOf(answer))
+                        .isInstanceOf(NodeFailedException.class)
+                        .hasMessageContaining("the command at index 2 (term 1, 6 bytes)")
+                        .hasMessageContaining(
+                                "upgrade this node. Otherwise correct the state machine so that it returns a result")
+                        .hasCauseInstanceOf(AssertionError.class));
     }
 
     @Test

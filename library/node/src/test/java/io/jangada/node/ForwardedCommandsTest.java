@@ -89,8 +89,10 @@ class ForwardedCommandsTest {
         CompletableFuture<String> command = follower.propose(Group.bytes("a"), Duration.ofMillis(700));
         group.pass(800);
         assertThat(Outcome.failureOf(command))
-                .isInstanceOfSatisfying(NotLeaderException.class, e -> assertThat(e.leader())
-                        .isEqualTo(leader.status().raft().self()));
+                .isInstanceOfSatisfying(
+                        NotLeaderException.class,
+                        e -> assertThat(e.leader())
+                                .isEqualTo(leader.status().raft().self()));
         group.notSent = message -> false;
         group.connectAll();
         group.pass(2_000);

@@ -60,9 +60,10 @@ class FoundingTest {
             assertThat(group.node(id).status().raft().lastIndex()).isZero();
             assertThat(group.node(id).status().removed()).isFalse();
         }
-        assertThat(List.of(early, late)).allSatisfy(command -> assertThat(Outcome.failureOf(command))
-                .hasMessageContaining("node 1 belongs to an existing group")
-                .hasMessageContaining("join()"));
+        assertThat(List.of(early, late))
+                .allSatisfy(command -> assertThat(Outcome.failureOf(command))
+                        .hasMessageContaining("node 1 belongs to an existing group")
+                        .hasMessageContaining("join()"));
     }
 
     private void removeTwoAndThree(LocalNode<String> leader) {

@@ -46,8 +46,9 @@ class LeaderExitTest {
         assertThat(prepared).isCompleted();
         NodeId next = nextLeader();
         group.pass(20);
-        assertThat(commands).hasSize(300).allSatisfy(command -> assertThat(command)
-                .isCompleted());
+        assertThat(commands)
+                .hasSize(300)
+                .allSatisfy(command -> assertThat(command).isCompleted());
         assertThat(group.machine(next).applied).containsExactlyInAnyOrderElementsOf(texts);
     }
 

@@ -105,8 +105,9 @@ class LocalNodeTest {
         group.pass(1_200);
         assertThat(leader.status().raft().leads()).isFalse();
         assertThat(failureOf(lost))
-                .isInstanceOfSatisfying(OutcomeUnknownException.class, unknown -> assertThat(unknown.safeToRetry())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        OutcomeUnknownException.class,
+                        unknown -> assertThat(unknown.safeToRetry()).isFalse());
         assertThat(read).isNotCompleted();
         LocalNode<String> next = group.elect();
         CompletableFuture<String> kept = next.propose(Group.bytes("kept"));

@@ -57,8 +57,9 @@ class OperationsTest {
         assertThat(after.membership().voters()).contains(FOURTH).hasSize(4);
         assertThat(after.membership().isJoint()).isFalse();
         assertThat(group.machine(FOURTH).applied).containsExactly("a");
-        assertThat(group.reportedMemberships).hasSize(4).allSatisfy((node, membership) -> assertThat(membership)
-                .isEqualTo(after.membership()));
+        assertThat(group.reportedMemberships)
+                .hasSize(4)
+                .allSatisfy((node, membership) -> assertThat(membership).isEqualTo(after.membership()));
         propose(group.node(4), "b");
         assertThat(group.machine(FOURTH).applied).containsExactly("a", "b");
     }
@@ -73,8 +74,9 @@ class OperationsTest {
                 MembershipChange.of(new MembershipStep.Remove(FOURTH)).ifAt(0), MINUTE);
         group.settle();
         assertThat(Outcome.failureOf(late))
-                .isInstanceOfSatisfying(ChangeRefusedException.class, refused -> assertThat(refused.reason())
-                        .isEqualTo(ChangeRefusal.INDEX_MISMATCH));
+                .isInstanceOfSatisfying(
+                        ChangeRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(ChangeRefusal.INDEX_MISMATCH));
     }
 
     @Test
@@ -130,11 +132,13 @@ class OperationsTest {
         CompletableFuture<NodeId> elsewhere = group.followerOf(leader).transferLeadership(NodeId.NONE, MINUTE);
         group.settle();
         assertThat(Outcome.failureOf(bad))
-                .isInstanceOfSatisfying(TransferFailedException.class, failed -> assertThat(failed.outcome())
-                        .isEqualTo(TransferOutcome.BAD_TARGET));
+                .isInstanceOfSatisfying(
+                        TransferFailedException.class,
+                        failed -> assertThat(failed.outcome()).isEqualTo(TransferOutcome.BAD_TARGET));
         assertThat(Outcome.failureOf(elsewhere))
-                .isInstanceOfSatisfying(NotLeaderException.class, refused -> assertThat(refused.leader())
-                        .isEqualTo(idOf(leader)));
+                .isInstanceOfSatisfying(
+                        NotLeaderException.class,
+                        refused -> assertThat(refused.leader()).isEqualTo(idOf(leader)));
         assertThat(leader.status().raft().leads()).isTrue();
     }
 
@@ -151,8 +155,9 @@ class OperationsTest {
         leader.abortTransfer();
         group.pass(1_000);
         assertThat(Outcome.failureOf(transfer))
-                .isInstanceOfSatisfying(TransferFailedException.class, failed -> assertThat(failed.outcome())
-                        .isEqualTo(TransferOutcome.ABORTED));
+                .isInstanceOfSatisfying(
+                        TransferFailedException.class,
+                        failed -> assertThat(failed.outcome()).isEqualTo(TransferOutcome.ABORTED));
         assertThat(waiting).isCompletedWithValue("a#1");
     }
 
@@ -170,8 +175,9 @@ class OperationsTest {
         propose(leader, "a");
         group.pass(200);
         long last = leader.status().raft().lastIndex();
-        assertThat(leader.progress()).hasSize(2).allSatisfy(peer -> assertThat(peer.matchIndex())
-                .isEqualTo(last));
+        assertThat(leader.progress())
+                .hasSize(2)
+                .allSatisfy(peer -> assertThat(peer.matchIndex()).isEqualTo(last));
         assertThat(leader.progress()).extracting(PeerProgress::node).doesNotContain(idOf(leader));
         assertThat(group.followerOf(leader).progress()).isEmpty();
     }

@@ -178,8 +178,9 @@ class OutcomesTest {
         group.redeliver(forwards.get(0));
         group.pass(6_000);
         assertThat(Outcome.failureOf(once))
-                .isInstanceOfSatisfying(RaftException.class, why -> assertThat(why.safeToRetry())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        RaftException.class,
+                        why -> assertThat(why.safeToRetry()).isFalse());
         group.machines.values().forEach(machine -> assertThat(machine.applied).containsExactly("once"));
     }
 

@@ -44,8 +44,9 @@ class TransferRequestTest {
 
     private static void assertFails(CompletableFuture<NodeId> request, TransferOutcome outcome) {
         assertThat(request.handle((leader, failure) -> failure).getNow(null))
-                .isInstanceOfSatisfying(TransferFailedException.class, e -> assertThat(e.outcome())
-                        .isEqualTo(outcome));
+                .isInstanceOfSatisfying(
+                        TransferFailedException.class,
+                        e -> assertThat(e.outcome()).isEqualTo(outcome));
     }
 
     @Test

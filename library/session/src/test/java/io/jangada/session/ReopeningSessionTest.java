@@ -117,8 +117,9 @@ final class ReopeningSessionTest {
         clock.advance(SECOND);
 
         assertThat(failure(result))
-                .isInstanceOfSatisfying(SessionExpiredException.class, why -> assertThat(why.safeToRetry())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        SessionExpiredException.class,
+                        why -> assertThat(why.safeToRetry()).isFalse());
         assertThat(submit("c")).isCompletedWithValue("c#3");
     }
 

@@ -320,8 +320,9 @@ class SegmentedLogTest {
             bytes[8192 + 144 + 30] ^= 1;
             Files.write(file, bytes);
             assertThatThrownBy(() -> log.read(1, 6, 1_000))
-                    .isInstanceOfSatisfying(CorruptLogException.class, e -> assertThat(e.offset())
-                            .isEqualTo(8192))
+                    .isInstanceOfSatisfying(
+                            CorruptLogException.class,
+                            e -> assertThat(e.offset()).isEqualTo(8192))
                     .hasMessageContaining("0000000000000001.log")
                     .hasMessageContaining("at offset 8192")
                     .hasMessageContaining("A running node fetches")

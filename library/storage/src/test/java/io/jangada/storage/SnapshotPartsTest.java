@@ -398,9 +398,11 @@ class SnapshotPartsTest {
         sender.reopen();
         assertThat(sender.snapshots.newest()).isEmpty();
         try (LogInspection inspection = inspect()) {
-            assertThat(inspection.snapshots()).singleElement().satisfies(line -> assertThat(line.defect())
-                    .contains("its state file one")
-                    .contains("is missing"));
+            assertThat(inspection.snapshots())
+                    .singleElement()
+                    .satisfies(line -> assertThat(line.defect())
+                            .contains("its state file one")
+                            .contains("is missing"));
         }
     }
 

@@ -112,9 +112,10 @@ class SparseSegmentsTest {
             write(log, new WriteBatch(++sequence, null, new LogBase(6, 1, false), WriteBatch.KEEP_ALL, List.of()));
             List<String> spares =
                     disk.list().stream().filter(name -> name.endsWith(".spare")).toList();
-            assertThat(spares).isNotEmpty().allSatisfy(name -> assertThat(
-                            disk.blocksOf(name).cardinality())
-                    .isEqualTo(SEGMENT_BYTES / 4096));
+            assertThat(spares)
+                    .isNotEmpty()
+                    .allSatisfy(name ->
+                            assertThat(disk.blocksOf(name).cardinality()).isEqualTo(SEGMENT_BYTES / 4096));
         }
     }
 

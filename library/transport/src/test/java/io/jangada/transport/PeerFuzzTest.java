@@ -183,12 +183,11 @@ class PeerFuzzTest {
         for (int i = 0; i < GREETINGS; i++) {
             byte[] greeting = RawPeer.greeting(0, Net.CLUSTER.value(), self, N1);
             greeting[random.nextInt(Greeting.MIN_BYTES)] ^= (byte) (1 << random.nextInt(8));
-            byte[] damaged =
-                    switch (random.nextInt(4)) {
-                        case 0 -> greeting;
-                        case 1, 2 -> Frames.withChecksum(greeting);
-                        default -> java.util.Arrays.copyOf(greeting, random.nextInt(Greeting.MIN_BYTES));
-                    };
+            byte[] damaged = switch (random.nextInt(4)) {
+                case 0 -> greeting;
+                case 1, 2 -> Frames.withChecksum(greeting);
+                default -> java.util.Arrays.copyOf(greeting, random.nextInt(Greeting.MIN_BYTES));
+            };
             try (RawPeer peer = RawPeer.connect(target)) {
                 peer.sendAndFinish(damaged);
                 peer.awaitEnd();

@@ -64,8 +64,9 @@ final class ElectCommand extends OwnerCommand {
     }
 
     private void campaign(Ownership leadership) {
-        CampaignResponse won =
-                leadership.acquire(ElectionGrpc.getCampaignMethod(), lease -> CampaignRequest.newBuilder()
+        CampaignResponse won = leadership.acquire(
+                ElectionGrpc.getCampaignMethod(),
+                lease -> CampaignRequest.newBuilder()
                         .setName(ByteString.copyFromUtf8(name))
                         .setLease(lease)
                         .setValue(ByteString.copyFromUtf8(value))

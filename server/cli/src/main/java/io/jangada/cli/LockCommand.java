@@ -72,10 +72,12 @@ final class LockCommand extends OwnerCommand {
     }
 
     private LockResponse acquire(Ownership lock) {
-        return lock.acquire(LockGrpc.getLockMethod(), lease -> LockRequest.newBuilder()
-                .setName(ByteString.copyFromUtf8(name))
-                .setLease(lease)
-                .build());
+        return lock.acquire(
+                LockGrpc.getLockMethod(),
+                lease -> LockRequest.newBuilder()
+                        .setName(ByteString.copyFromUtf8(name))
+                        .setLease(lease)
+                        .build());
     }
 
     /** Takes all remaining arguments, so that options of the command are not options of {@code jangada lock}. */

@@ -93,9 +93,11 @@ public final class Main {
         commands.put("host", HostCommand::commandLine);
         commands.put("certs", CertsCommand::new);
         commands.put("secret", SecretCommand::new);
-        commands.put("bench", () -> new CommandLine(new BenchCommand())
-                .addSubcommand("put", new BenchPutCommand())
-                .addSubcommand("watch", new BenchWatchCommand()));
+        commands.put(
+                "bench",
+                () -> new CommandLine(new BenchCommand())
+                        .addSubcommand("put", new BenchPutCommand())
+                        .addSubcommand("watch", new BenchWatchCommand()));
         commands.put(COMPLETION, CompletionCommand::new);
         return commands;
     }

@@ -92,13 +92,12 @@ final class TxnCommand extends ClientCommand {
 
     private Operation operation(String line) {
         List<String> words = TxnSyntax.words(line);
-        Operation operation =
-                switch (words.get(0)) {
-                    case "put" -> new PutCommand();
-                    case "get" -> new GetCommand();
-                    case "del" -> new DelCommand();
-                    default -> throw new IllegalArgumentException("a request starts with put, get or del");
-                };
+        Operation operation = switch (words.get(0)) {
+            case "put" -> new PutCommand();
+            case "get" -> new GetCommand();
+            case "del" -> new DelCommand();
+            default -> throw new IllegalArgumentException("a request starts with put, get or del");
+        };
         CommandLine.ParseResult parsed = new CommandLine(operation)
                 .setOut(out())
                 .setExpandAtFiles(false)

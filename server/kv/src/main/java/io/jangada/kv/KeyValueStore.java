@@ -84,8 +84,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
                 new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
-        this.watches = new Watches(generations::tryAcquire, threads.watches(), () -> tables.restore()
-                .epochRevision());
+        this.watches = new Watches(
+                generations::tryAcquire,
+                threads.watches(),
+                () -> tables.restore().epochRevision());
         this.history = new StoreHistory(generations, nanoClock);
         this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads, history);
     }

@@ -127,8 +127,9 @@ class AuthRequestsTest {
     void aUserWithoutPasswordNeverGetsOne() {
         accept(new AuthRequest.AddUser("u", ""));
         accept(new AuthRequest.ChangePassword("u", "h"));
-        assertThat(store.auth().users().values()).singleElement().satisfies(user -> assertThat(user.passwordHash())
-                .isEmpty());
+        assertThat(store.auth().users().values())
+                .singleElement()
+                .satisfies(user -> assertThat(user.passwordHash()).isEmpty());
     }
 
     @Test

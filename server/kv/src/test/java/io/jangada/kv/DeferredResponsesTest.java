@@ -152,7 +152,8 @@ class DeferredResponsesTest {
         store.restore(store.lastApplied(), 1, new ByteArrayInputStream(state.toByteArray()));
 
         kept.check(0);
-        assertThatThrownBy(() -> lost.check(0)).isInstanceOfSatisfying(KvException.class, e -> assertThat(e.error())
-                .isEqualTo(KvError.COMPACTED));
+        assertThatThrownBy(() -> lost.check(0))
+                .isInstanceOfSatisfying(
+                        KvException.class, e -> assertThat(e.error()).isEqualTo(KvError.COMPACTED));
     }
 }

@@ -206,14 +206,13 @@ final class NaiveStore {
     }
 
     private static boolean holds(Compare compare, KeyValue kv) {
-        int order =
-                switch (compare.target()) {
-                    case VERSION -> Long.compare(kv.version(), compare.number());
-                    case CREATE -> Long.compare(kv.createRevision(), compare.number());
-                    case MOD -> Long.compare(kv.modRevision(), compare.number());
-                    case LEASE -> Long.compare(kv.lease(), compare.number());
-                    case VALUE -> kv.value().compareTo(compare.value());
-                };
+        int order = switch (compare.target()) {
+            case VERSION -> Long.compare(kv.version(), compare.number());
+            case CREATE -> Long.compare(kv.createRevision(), compare.number());
+            case MOD -> Long.compare(kv.modRevision(), compare.number());
+            case LEASE -> Long.compare(kv.lease(), compare.number());
+            case VALUE -> kv.value().compareTo(compare.value());
+        };
         return switch (compare.result()) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;

@@ -291,8 +291,9 @@ class SnapshotTest {
             store.batchApplied(1);
             StateSnapshot held = store.snapshot().orElseThrow();
             store.restore(5, 1, new ByteArrayInputStream(snapshot));
-            assertThat(store.range(range(END, END)).kvs()).singleElement().satisfies(kv -> assertThat(kv)
-                    .isEqualTo(Requests.kv("new", 2, 2, 1, "state")));
+            assertThat(store.range(range(END, END)).kvs())
+                    .singleElement()
+                    .satisfies(kv -> assertThat(kv).isEqualTo(Requests.kv("new", 2, 2, 1, "state")));
             assertThat(names(folder))
                     .filteredOn(name -> name.startsWith("db-"))
                     .containsExactly("db-00000001", "db-00000002");

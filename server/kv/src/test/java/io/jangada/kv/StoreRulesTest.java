@@ -305,7 +305,8 @@ class StoreRulesTest {
     }
 
     private static void assertRefused(KvError error, Runnable read) {
-        assertThatThrownBy(read::run).isInstanceOfSatisfying(KvException.class, e -> assertThat(e.error())
-                .isEqualTo(error));
+        assertThatThrownBy(read::run)
+                .isInstanceOfSatisfying(
+                        KvException.class, e -> assertThat(e.error()).isEqualTo(error));
     }
 }

@@ -121,14 +121,13 @@ class WatchOracleTest {
 
         private void open() {
             long now = oracle.revision();
-            long start =
-                    switch (random.nextInt(5)) {
-                        case 0 -> Math.max(0, oracle.compacted());
-                        case 1 -> Math.max(0, oracle.compacted() - 1);
-                        case 2 -> now + random.nextInt(10);
-                        case 3 -> Math.max(1, now - random.nextInt(30));
-                        default -> 0;
-                    };
+            long start = switch (random.nextInt(5)) {
+                case 0 -> Math.max(0, oracle.compacted());
+                case 1 -> Math.max(0, oracle.compacted() - 1);
+                case 2 -> now + random.nextInt(10);
+                case 3 -> Math.max(1, now - random.nextInt(30));
+                default -> 0;
+            };
             Bytes end = random.nextInt(3) == 0 ? Bytes.EMPTY : random.rangeEnd();
             Bytes key = random.nextInt(2) == 0 ? RandomRequests.bytes(0) : random.key();
             boolean previous = random.nextInt(2) == 0;

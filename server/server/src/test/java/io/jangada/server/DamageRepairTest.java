@@ -333,10 +333,11 @@ class DamageRepairTest {
 
     private static void assertUnavailable(String address, Function<Channel, ?> read) {
         assertThatThrownBy(() -> call(address, read))
-                .isInstanceOfSatisfying(StatusRuntimeException.class, e -> assertThat(
-                                e.getStatus().getCode())
-                        .as(e.getMessage())
-                        .isEqualTo(Status.Code.UNAVAILABLE));
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        e -> assertThat(e.getStatus().getCode())
+                                .as(e.getMessage())
+                                .isEqualTo(Status.Code.UNAVAILABLE));
     }
 
     /** Waits until the member is ready and has set so many stores aside. Then checks all values and a write. */
@@ -351,8 +352,9 @@ class DamageRepairTest {
     }
 
     private static StatusResponse status(String address) {
-        return call(address, channel -> MaintenanceGrpc.newBlockingStub(channel)
-                .status(StatusRequest.getDefaultInstance()));
+        return call(
+                address,
+                channel -> MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()));
     }
 
     private static boolean leads(String address) {
@@ -365,9 +367,12 @@ class DamageRepairTest {
         long id = status(servers.address(member)).getHeader().getMemberId();
         for (int other = 0; other < 3; other++) {
             if (other != member && leads(servers.address(other))) {
-                call(servers.address(other), channel -> MaintenanceGrpc.newBlockingStub(channel)
-                        .moveLeader(
-                                MoveLeaderRequest.newBuilder().setTargetID(id).build()));
+                call(
+                        servers.address(other),
+                        channel -> MaintenanceGrpc.newBlockingStub(channel)
+                                .moveLeader(MoveLeaderRequest.newBuilder()
+                                        .setTargetID(id)
+                                        .build()));
             }
         }
         await("the leadership", () -> leads(servers.address(member)));
@@ -401,8 +406,9 @@ class DamageRepairTest {
 
     /** A defragmentation writes all values to files. */
     private static void flushAndDamage(TestServers servers) throws IOException {
-        call(servers.address(0), channel -> MaintenanceGrpc.newBlockingStub(channel)
-                .defragment(DefragmentRequest.getDefaultInstance()));
+        call(
+                servers.address(0),
+                channel -> MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance()));
         damage(servers.dataOf(0), LARGE);
     }
 

@@ -87,10 +87,10 @@ public final class TestMember implements AutoCloseable {
 
     /** Returns the entry for commands of a node that is not part of a {@code TestMember}. */
     public static Writes writesOf(FakeNode<KvResponse> node, KeyValueStore store, Clock clock) {
-        ClusterView view =
-                new ClusterView(new ClusterId(5), node.status().raft().self(), () -> node.status()
-                        .raft()
-                        .membership());
+        ClusterView view = new ClusterView(
+                new ClusterId(5),
+                node.status().raft().self(),
+                () -> node.status().raft().membership());
         return new Writes(node, store, view, new ClusterRequests<>(node, new LeaderWatch(node), 100, clock), 1_000_000);
     }
 

@@ -139,9 +139,14 @@ public final class LabCluster {
     private void accept(int server, LabService service, ApplyMsg message) {
         service.accept(message);
         if (setting.trace().isOn()) {
-            raft(server).map(LabRaft::status).ifPresent(status -> setting.trace()
-                    .record(new TraceEvent.Progress(
-                            time().elapsedNanos(), server, status.raft().commitIndex(), status.appliedIndex())));
+            raft(server)
+                    .map(LabRaft::status)
+                    .ifPresent(status -> setting.trace()
+                            .record(new TraceEvent.Progress(
+                                    time().elapsedNanos(),
+                                    server,
+                                    status.raft().commitIndex(),
+                                    status.appliedIndex())));
         }
     }
 

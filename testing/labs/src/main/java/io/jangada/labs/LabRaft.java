@@ -128,8 +128,9 @@ public final class LabRaft {
     }
 
     private CompletableFuture<Start> numbered(LogPosition position) {
-        return numbers.of(position).thenApply(number -> number.map(index -> new Start(index, position.term(), true))
-                .orElseGet(this::rejection));
+        return numbers.of(position)
+                .thenApply(number -> number.map(index -> new Start(index, position.term(), true))
+                        .orElseGet(this::rejection));
     }
 
     private Start rejection() {

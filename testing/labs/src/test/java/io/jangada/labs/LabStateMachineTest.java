@@ -88,8 +88,9 @@ class LabStateMachineTest {
         assertThat(snapshot.index()).isEqualTo(3);
         assertThat(snapshot.term()).isEqualTo(1);
         assertThat(text(snapshot.bytes())).isEqualTo("s");
-        assertThat(snapshot.tail()).hasSize(2).allSatisfy(command -> assertThat(text(command.payload()))
-                .isEqualTo("c"));
+        assertThat(snapshot.tail())
+                .hasSize(2)
+                .allSatisfy(command -> assertThat(text(command.payload())).isEqualTo("c"));
         assertThat(snapshot.lastCommand()).isEqualTo(5);
     }
 

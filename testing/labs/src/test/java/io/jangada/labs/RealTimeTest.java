@@ -131,8 +131,10 @@ class RealTimeTest {
                 });
                 time.spawn("leftover real sleeper " + i, () -> time.sleep(100_000));
             }
-            time.spawn("leftover real joiner", () -> time.spawn("leftover real deep", () -> time.sleep(100_000))
-                    .join());
+            time.spawn(
+                    "leftover real joiner",
+                    () -> time.spawn("leftover real deep", () -> time.sleep(100_000))
+                            .join());
             LabTime.Consumption consumption = time.consumption("leftover real consumer", message -> {});
             consumption.begin();
             time.consumption("leftover real unread", message -> {}).close();
@@ -159,9 +161,11 @@ class RealTimeTest {
             });
             time.await(tried);
         });
-        assertThat(caught).hasSize(2).allSatisfy(thrown -> assertThat(thrown)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessage("lab-timer is not a thread of this lab; use spawn() to start one"));
+        assertThat(caught)
+                .hasSize(2)
+                .allSatisfy(thrown -> assertThat(thrown)
+                        .isInstanceOf(IllegalStateException.class)
+                        .hasMessage("lab-timer is not a thread of this lab; use spawn() to start one"));
         assertThatThrownBy(() -> new RealTime().sleep(1)).isInstanceOf(IllegalStateException.class);
     }
 

@@ -197,7 +197,8 @@ class VirtualTimeTest {
                 });
             }
             time.spawn(
-                    "leftover virtual joiner", () -> time.spawn("leftover virtual sleeper", () -> time.sleep(100_000))
+                    "leftover virtual joiner",
+                    () -> time.spawn("leftover virtual sleeper", () -> time.sleep(100_000))
                             .join());
             time.sleep(1);
             time.spawn("leftover virtual unborn", () -> note("never"));
@@ -275,9 +276,11 @@ class VirtualTimeTest {
             joinPlainly(outsider);
             time.sleep(10);
         });
-        assertThat(caught).hasSize(5).allSatisfy(thrown -> assertThat(thrown)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessage("the outsider is not a thread of this lab; use spawn() to start one"));
+        assertThat(caught)
+                .hasSize(5)
+                .allSatisfy(thrown -> assertThat(thrown)
+                        .isInstanceOf(IllegalStateException.class)
+                        .hasMessage("the outsider is not a thread of this lab; use spawn() to start one"));
         assertThat(done).isEmpty();
         assertThatThrownBy(() -> new VirtualTime(1).sleep(1)).isInstanceOf(IllegalStateException.class);
     }

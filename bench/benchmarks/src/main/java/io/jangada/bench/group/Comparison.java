@@ -169,9 +169,10 @@ final class Comparison {
 
     private Chart chart(String title, ToDoubleFunction<Load.Result> latency) {
         Map<String, List<Point>> curves = new LinkedHashMap<>();
-        steps(Section.OPEN_LOOP).forEach(step -> results(step)
-                .forEach((system, measured) -> curves.computeIfAbsent(system, unused -> new ArrayList<>())
-                        .add(new Point((Integer) step.labels().get(0), median(measured, latency)))));
+        steps(Section.OPEN_LOOP)
+                .forEach(step -> results(step)
+                        .forEach((system, measured) -> curves.computeIfAbsent(system, unused -> new ArrayList<>())
+                                .add(new Point((Integer) step.labels().get(0), median(measured, latency)))));
         return new Chart(
                 title,
                 "rate in % of the system's peak",

@@ -79,24 +79,22 @@ final class NodeControl {
 
     String answer(String request, String argument) throws InterruptedException {
         RaftStatus status = node.status().raft();
-        Object answer =
-                switch (request) {
-                    case "id" -> status.self().value();
-                    case "transfer" ->
-                        node.transferLeadership(NodeId.of(Long.parseLong(argument)), LIMIT)
-                                .join();
-                    case "term" -> status.term();
-                    case "entries" -> status.lastIndex() - status.firstIndex() + 1;
-                    case "flood" -> Flood.run(node::propose, Load.of(argument));
-                    case "reads" -> Load.of(argument).run(unused -> node.readBarrier());
-                    case "begin" -> begin(Load.of(argument));
-                    case "end" ->
-                        Load.Result.of(Objects.requireNonNull(background).stop());
-                    case "retries" -> retries.get();
-                    case "slow" -> slowdown.getAndSet(Integer.parseInt(argument));
-                    case "snapshot" -> snapshot(Integer.parseInt(argument));
-                    default -> throw new IllegalStateException("unknown request " + request);
-                };
+        Object answer = switch (request) {
+            case "id" -> status.self().value();
+            case "transfer" ->
+                node.transferLeadership(NodeId.of(Long.parseLong(argument)), LIMIT)
+                        .join();
+            case "term" -> status.term();
+            case "entries" -> status.lastIndex() - status.firstIndex() + 1;
+            case "flood" -> Flood.run(node::propose, Load.of(argument));
+            case "reads" -> Load.of(argument).run(unused -> node.readBarrier());
+            case "begin" -> begin(Load.of(argument));
+            case "end" -> Load.Result.of(Objects.requireNonNull(background).stop());
+            case "retries" -> retries.get();
+            case "slow" -> slowdown.getAndSet(Integer.parseInt(argument));
+            case "snapshot" -> snapshot(Integer.parseInt(argument));
+            default -> throw new IllegalStateException("unknown request " + request);
+        };
         return answer.toString();
     }
 

@@ -59,9 +59,9 @@ final class LoadTest {
                 CompletableFuture.completedFuture(true),
                 CompletableFuture.failedFuture(new OverloadedException("busy")));
 
-        Flood.Outcome outcome = Flood.Outcome.of(
-                Flood.run(command -> answers.get(Math.min(2, calls.getAndIncrement())), new Load(1, 16, 1, 1_000))
-                        .toString());
+        Flood.Outcome outcome = Flood.Outcome.of(Flood.run(
+                        command -> answers.get(Math.min(2, calls.getAndIncrement())), new Load(1, 16, 1, 1_000))
+                .toString());
 
         assertThat(outcome.offered()).isEqualTo(calls.get()).isLessThanOrEqualTo(1_000);
         assertThat(outcome.failed()).isOne();

@@ -139,8 +139,10 @@ final class LeaseKeeper {
             checkLater(lease);
         } else if (lease.equals(current)) {
             // The wait can end earlier on another member, or grow with a longer lease.
-            loop.after(Math.min(waitMillis, 250) * 1_000_000, () -> calls.newGroupWaitMillis(timeout())
-                    .whenComplete((rest, failure) -> admit(lease, failure == null ? rest : Long.MAX_VALUE)));
+            loop.after(
+                    Math.min(waitMillis, 250) * 1_000_000,
+                    () -> calls.newGroupWaitMillis(timeout())
+                            .whenComplete((rest, failure) -> admit(lease, failure == null ? rest : Long.MAX_VALUE)));
         }
     }
 
@@ -172,12 +174,14 @@ final class LeaseKeeper {
     /** A group that has lost a long lease can end its wait before the next renewal. So reads look for such a wait. */
     private void checkLater(OwnerLease lease) {
         if (times.renewalNanos() > CHECK_NANOS && lease.isValid()) {
-            loop.after(CHECK_NANOS, () -> calls.newGroupWait(timeout()).whenComplete((answer, failure) -> {
-                if (failure == null && answer.status() != GroupAnswer.Status.DONE && lease.isValid()) {
-                    sendRenewal(lease);
-                }
-                checkLater(lease);
-            }));
+            loop.after(
+                    CHECK_NANOS,
+                    () -> calls.newGroupWait(timeout()).whenComplete((answer, failure) -> {
+                        if (failure == null && answer.status() != GroupAnswer.Status.DONE && lease.isValid()) {
+                            sendRenewal(lease);
+                        }
+                        checkLater(lease);
+                    }));
         }
     }
 

@@ -264,8 +264,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
             return new GroupAnswer(Status.WHOLE, index, null, maps.rows(get.map()));
         } else if (request instanceof GroupRequest.GetClaims get) {
             return claims.list(
-                    get.prefix(), Math.min(get.rows(), StateLimits.ROWS), id -> requireNonNull(owners.get(id))
-                            .instance);
+                    get.prefix(),
+                    Math.min(get.rows(), StateLimits.ROWS),
+                    id -> requireNonNull(owners.get(id)).instance);
         }
         return GroupAnswer.rejected("The request is a command. Send it in a session");
     }

@@ -156,11 +156,12 @@ public final class ChaosRun {
             group.time.runNext();
             // Members can lag, but one of them has applied a release that has an answer.
             if (released.isDone()
-                    && IntStream.rangeClosed(1, VirtualGroup.SIZE).noneMatch(number -> group.member(number)
-                            .state
-                            .query(claims)
-                            .rows()
-                            .isEmpty())) {
+                    && IntStream.rangeClosed(1, VirtualGroup.SIZE)
+                            .noneMatch(number -> group.member(number)
+                                    .state
+                                    .query(claims)
+                                    .rows()
+                                    .isEmpty())) {
                 ledger.violations.add("a claim has no thread: it is in the group after its release");
             }
         }

@@ -170,14 +170,13 @@ final class VirtualInstance {
     private void operate(List<Operation<GroupRequest, GroupAnswer>> history) {
         String key = "key" + chance.below(2);
         String value = chance.chance(0.2) ? null : "value" + history.size();
-        GroupRequest request =
-                switch (chance.below(7)) {
-                    case 0, 1 -> new GroupRequest.Add("counter", 1 + chance.below(1_000));
-                    case 2 -> new GroupRequest.Swap("counter", lastCount, lastCount + 1_000_000);
-                    case 3 -> new GroupRequest.GetCount("counter");
-                    case 4 -> new GroupRequest.GetValue("map", key);
-                    default -> new GroupRequest.Put("map", key, chance.chance(0.5), lastValue, value, 0, Timers.NEVER);
-                };
+        GroupRequest request = switch (chance.below(7)) {
+            case 0, 1 -> new GroupRequest.Add("counter", 1 + chance.below(1_000));
+            case 2 -> new GroupRequest.Swap("counter", lastCount, lastCount + 1_000_000);
+            case 3 -> new GroupRequest.GetCount("counter");
+            case 4 -> new GroupRequest.GetValue("map", key);
+            default -> new GroupRequest.Put("map", key, chance.chance(0.5), lastValue, value, 0, Timers.NEVER);
+        };
         boolean reads = request instanceof GroupRequest.GetCount || request instanceof GroupRequest.GetValue;
         int position = history.size();
         long invoked = group.time.now();

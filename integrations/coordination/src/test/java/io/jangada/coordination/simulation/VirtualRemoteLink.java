@@ -47,14 +47,18 @@ final class VirtualRemoteLink implements GroupLink {
         Member member = group.member(1 + group.chance.below(VirtualGroup.SIZE));
         NodeId server = NodeId.of(member.number);
         CompletableFuture<T> result = new CompletableFuture<>();
-        group.network.send(id, server, member.process, () -> request.apply(member)
-                .whenComplete((answer, failure) -> group.network.send(server, id, process, () -> {
-                    if (failure == null) {
-                        result.complete(answer);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                })));
+        group.network.send(
+                id,
+                server,
+                member.process,
+                () -> request.apply(member)
+                        .whenComplete((answer, failure) -> group.network.send(server, id, process, () -> {
+                            if (failure == null) {
+                                result.complete(answer);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        })));
         return result;
     }
 

@@ -44,26 +44,25 @@ final class CoordinationStateTest {
     private static byte[] randomCommand(Random random) {
         long owner = 1L + random.nextInt(12);
         String name = "n" + random.nextInt(2);
-        GroupRequest command =
-                switch (random.nextInt(12)) {
-                    case 0, 1 -> new GroupRequest.Open(owner, name, 1_000 + random.nextInt(3_000));
-                    case 2 -> new GroupRequest.Renew(owner);
-                    case 3 -> random.nextInt(4) == 0 ? new GroupRequest.Close(owner) : new GroupRequest.GetMap(name);
-                    case 4 -> new GroupRequest.Release(owner, random.nextInt(4));
-                    case 5 -> new GroupRequest.Add(name, random.nextInt(3) - 1);
-                    case 6, 7 ->
-                        new GroupRequest.Put(
-                                name,
-                                "k" + random.nextInt(3),
-                                false,
-                                null,
-                                random.nextInt(4) == 0 ? null : name,
-                                random.nextBoolean() ? 0 : owner,
-                                random.nextBoolean() ? Timers.NEVER : random.nextInt(20_000));
-                    default ->
-                        new GroupRequest.Acquire(
-                                owner, random.nextInt(4), name, 2, random.nextInt(3), random.nextInt(5) > 0, "t");
-                };
+        GroupRequest command = switch (random.nextInt(12)) {
+            case 0, 1 -> new GroupRequest.Open(owner, name, 1_000 + random.nextInt(3_000));
+            case 2 -> new GroupRequest.Renew(owner);
+            case 3 -> random.nextInt(4) == 0 ? new GroupRequest.Close(owner) : new GroupRequest.GetMap(name);
+            case 4 -> new GroupRequest.Release(owner, random.nextInt(4));
+            case 5 -> new GroupRequest.Add(name, random.nextInt(3) - 1);
+            case 6, 7 ->
+                new GroupRequest.Put(
+                        name,
+                        "k" + random.nextInt(3),
+                        false,
+                        null,
+                        random.nextInt(4) == 0 ? null : name,
+                        random.nextBoolean() ? 0 : owner,
+                        random.nextBoolean() ? Timers.NEVER : random.nextInt(20_000));
+            default ->
+                new GroupRequest.Acquire(
+                        owner, random.nextInt(4), name, 2, random.nextInt(3), random.nextInt(5) > 0, "t");
+        };
         return command.encode();
     }
 

@@ -169,11 +169,14 @@ final class OldSchema {
             return null;
         }
         // The line lacks the type arguments of the class. They come from those of the sealed type.
-        return options.computeIfAbsent(line, any -> classes.keySet().stream()
-                .filter(each -> rawOf(each).equals(name))
-                .max(Comparator.comparing((String each) -> argumentsOf(type).equals(argumentsOf(each)))
-                        .thenComparing(each -> argumentsOf(type).containsAll(argumentsOf(each))))
-                .orElse(name));
+        return options.computeIfAbsent(
+                line,
+                any -> classes.keySet().stream()
+                        .filter(each -> rawOf(each).equals(name))
+                        .max(Comparator.comparing(
+                                        (String each) -> argumentsOf(type).equals(argumentsOf(each)))
+                                .thenComparing(each -> argumentsOf(type).containsAll(argumentsOf(each))))
+                        .orElse(name));
     }
 
     private static String rawOf(String type) {

@@ -244,13 +244,12 @@ public final class Bindings {
 
     private static void requireOwnClass(Class<?> type) {
         if (type.getName().startsWith("java.")) {
-            String remedy =
-                    switch (type.getPackageName()) {
-                        case "java.util.concurrent.atomic" -> "Use a plain field, because each command is atomic";
-                        case "java.util.regex" -> "Store its text as a String";
-                        case "java.util.function" -> "Use a sealed type with records, or onChange for a listener";
-                        default -> "Use a String, a number, an enum, java.time, a record or a sealed type";
-                    };
+            String remedy = switch (type.getPackageName()) {
+                case "java.util.concurrent.atomic" -> "Use a plain field, because each command is atomic";
+                case "java.util.regex" -> "Store its text as a String";
+                case "java.util.function" -> "Use a sealed type with records, or onChange for a listener";
+                default -> "Use a String, a number, an enum, java.time, a record or a sealed type";
+            };
             throw new UnstorableException(type.getName() + " cannot be stored. " + remedy);
         } else if (type.isHidden()
                 || type.isAnonymousClass()

@@ -108,9 +108,13 @@ final class FieldsBinding extends Binding {
     @Override
     JsonNode describe(Description schema) {
         // The order of its components is a part of a key.
-        return schema.add(this, name, "class", members -> parts.values().stream()
-                .sorted(Comparator.comparingInt(Part::position))
-                .forEach(part -> members.set(part.name, part.binding.describe(schema))));
+        return schema.add(
+                this,
+                name,
+                "class",
+                members -> parts.values().stream()
+                        .sorted(Comparator.comparingInt(Part::position))
+                        .forEach(part -> members.set(part.name, part.binding.describe(schema))));
     }
 
     /** Returns the fields of a new instance, or none if no constructor without parameters sets them. */

@@ -139,11 +139,15 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
             call(() -> listener.accept(difference));
             return true;
         } catch (OutOfMemoryError e) {
-            surroundings.clock().after(RETRY_NANOS, () -> surroundings.threads().execute(() -> {
-                if (delivers(difference)) {
-                    work();
-                }
-            }));
+            surroundings
+                    .clock()
+                    .after(
+                            RETRY_NANOS,
+                            () -> surroundings.threads().execute(() -> {
+                                if (delivers(difference)) {
+                                    work();
+                                }
+                            }));
             return false;
         }
     }

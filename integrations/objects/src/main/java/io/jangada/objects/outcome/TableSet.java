@@ -55,8 +55,11 @@ public record TableSet(SharedTree<RowMap> tables, long bytes) {
 
     /** Returns the memory that this version shares with neither of two others. */
     long ownBytes(TableSet one, TableSet other) {
-        return tables.ownBytes(one.tables, other.tables, (name, table) -> table.rows()
-                .ownBytes(one.table(name).rows(), other.table(name).rows(), RowMap::costOf));
+        return tables.ownBytes(
+                one.tables,
+                other.tables,
+                (name, table) -> table.rows()
+                        .ownBytes(one.table(name).rows(), other.table(name).rows(), RowMap::costOf));
     }
 
     /** Returns a copy with these changes. */

@@ -302,9 +302,12 @@ final class ReleaseChain extends ClassLoader {
         String second = release.name(other.id);
         release.names.put(one.id, second);
         release.names.put(other.id, first);
-        step(one.owner, false, m -> m.rename(owner + first, "spare")
-                .rename(owner + second, first)
-                .rename(owner + "spare", second));
+        step(
+                one.owner,
+                false,
+                m -> m.rename(owner + first, "spare")
+                        .rename(owner + second, first)
+                        .rename(owner + "spare", second));
     }
 
     private void drop(Slot slot) {

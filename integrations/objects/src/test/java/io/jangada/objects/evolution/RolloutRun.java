@@ -168,9 +168,11 @@ final class RolloutRun {
             machines.add(machine);
             nodes.add(node);
         }
-        await("data without a schema", () -> machines.stream()
-                .map(machine -> machine.version().data().tables())
-                .allMatch(tables -> tables.containsKey(TableSet.ROOT) && !tables.containsKey(TableSet.SCHEMA)));
+        await(
+                "data without a schema",
+                () -> machines.stream()
+                        .map(machine -> machine.version().data().tables())
+                        .allMatch(tables -> tables.containsKey(TableSet.ROOT) && !tables.containsKey(TableSet.SCHEMA)));
         nodes.forEach(node -> retry("a snapshot", node::takeSnapshot));
         DrawnRelease drawn = releases.get(base.release.number + random.below(2));
         // Without a schema, the rename of an enum value before a function is refused.
@@ -219,9 +221,10 @@ final class RolloutRun {
 
     /** The default of an added field differs if the second release adds a field to an object inside it. */
     private static boolean haveEqualDefaults(DrawnRelease latest, DrawnRelease first, DrawnRelease second) {
-        return Stream.of("State", "Item", "Part").allMatch(owner -> first.members(owner).keySet().stream()
-                .filter(field -> !latest.names.containsKey(field))
-                .allMatch(field -> Objects.equals(first.initial(owner, field), second.initial(owner, field))));
+        return Stream.of("State", "Item", "Part")
+                .allMatch(owner -> first.members(owner).keySet().stream()
+                        .filter(field -> !latest.names.containsKey(field))
+                        .allMatch(field -> Objects.equals(first.initial(owner, field), second.initial(owner, field))));
     }
 
     /** Starts two followers with different additions at once, so that both offer a change of the same schema. */
@@ -244,9 +247,10 @@ final class RolloutRun {
     private boolean removesFields(DrawnRelease next, DrawnRelease latest) {
         return next.number < latest.number
                 && haveStarted.stream()
-                        .noneMatch(each -> Stream.of("State", "Item", "Part").allMatch(owner -> each.members(owner)
-                                .keySet()
-                                .equals(next.members(owner).keySet())));
+                        .noneMatch(each -> Stream.of("State", "Item", "Part")
+                                .allMatch(owner -> each.members(owner)
+                                        .keySet()
+                                        .equals(next.members(owner).keySet())));
     }
 
     private void rollOut(Build build) {
@@ -471,8 +475,9 @@ final class RolloutRun {
     private <T> T retry(String goal, Supplier<CompletableFuture<T>> call) {
         String failure = "";
         for (long end = time.now() + PATIENCE; time.now() < end; runUntil(() -> false, SECOND / 4)) {
-            await("the starts", () -> members.stream()
-                    .allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
+            await(
+                    "the starts",
+                    () -> members.stream().allMatch(member -> member.isStarted || !member.refusal.isEmpty()));
             CompletableFuture<T> result = call.get();
             if (runUntil(result::isDone, 5 * SECOND) && !result.isCompletedExceptionally()) {
                 return result.join();

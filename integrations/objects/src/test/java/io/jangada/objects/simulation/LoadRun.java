@@ -175,9 +175,10 @@ final class LoadRun {
         long pauseNanos = endsJvm ? 20 * SECOND : disturbance == Disturbance.FULL_HEAP ? 2 * SECOND : 0;
         pauseNanos += hasOutage ? OUTAGE_NANOS + 10 * SECOND : 0;
         long endNanos = dueNanos + 2 * timerNanos * timers + delayNanos + pauseNanos;
-        assertThat(harmless).allSatisfy(id -> assertThat(lastRunNanos.get(id))
-                .as("the start of timer %d", id)
-                .isLessThan(endNanos));
+        assertThat(harmless)
+                .allSatisfy(id -> assertThat(lastRunNanos.get(id))
+                        .as("the start of timer %d", id)
+                        .isLessThan(endNanos));
         threads.runUntil(() -> false, pauseNanos + DELAY_NANOS);
 
         Map<Integer, Integer> effects =
@@ -356,12 +357,11 @@ final class LoadRun {
                     throw new OutOfMemoryError("simulated");
                 }
                 boolean isFirstRun = lastRunNanos.put(job, time.now()) == null;
-                boolean endsJvm =
-                        switch (disturbance) {
-                            case CALL_ENDS_JVM, TIMER_ENDS_JVM -> job == victim;
-                            case CRASH -> job == victim && isFirstRun;
-                            default -> false;
-                        };
+                boolean endsJvm = switch (disturbance) {
+                    case CALL_ENDS_JVM, TIMER_ENDS_JVM -> job == victim;
+                    case CRASH -> job == victim && isFirstRun;
+                    default -> false;
+                };
                 if (endsJvm) {
                     jvmEndNanos.add(time.now());
                     process.kill();

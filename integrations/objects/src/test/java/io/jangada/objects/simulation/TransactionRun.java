@@ -247,13 +247,17 @@ final class TransactionRun {
                 victim.replica.node().propose(SessionCommand.setLimits(limits, victim.process.epochMillis()));
             }
             case DROP_EVENT ->
-                victim.replica.pendingEvents(3).thenAccept(pending -> pending.stream()
-                        .skip(random.below(2))
-                        .findFirst()
-                        .ifPresent(event -> {
-                            history.dropping(event);
-                            victim.replica.dropEvent(event.id()).thenRun(() -> history.seen.add("dropped event"));
-                        }));
+                victim.replica
+                        .pendingEvents(3)
+                        .thenAccept(pending -> pending.stream()
+                                .skip(random.below(2))
+                                .findFirst()
+                                .ifPresent(event -> {
+                                    history.dropping(event);
+                                    victim.replica
+                                            .dropEvent(event.id())
+                                            .thenRun(() -> history.seen.add("dropped event"));
+                                }));
         }
         if (fault == Fault.PARTITION || fault == Fault.MUTE || fault == Fault.SLOW_LINK) {
             time.after(random.exponential(3 * SECOND / 2), () -> network.heal(id));
@@ -296,9 +300,10 @@ final class TransactionRun {
             if (status.failure() != null || status.isSuspect(member.folder.id())) {
                 throw new AssertionError("a member has stopped or diverged: " + status, status.failure());
             } else if (status.raft().leads()) {
-                nextChange(status.raft().currentMembership()).ifPresent(step -> member.replica
-                        .node()
-                        .changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
+                nextChange(status.raft().currentMembership())
+                        .ifPresent(step -> member.replica
+                                .node()
+                                .changeMembership(MembershipChange.of(step), Duration.ofSeconds(2)));
             }
         });
         time.after(250 * MILLI, this::operate);
@@ -384,11 +389,13 @@ final class TransactionRun {
     private List<Receipt> awaitTimersAndEvents() {
         for (long pauseNanos = SECOND / 4; pauseNanos < RECOVERY_NANOS; pauseNanos *= 2) {
             threads.runUntil(() -> false, pauseNanos);
-            List<Receipt> journal = retry("a read of the journal", () -> random.pick(members)
-                    .replica
-                    .read(
-                            ReadLevel.LINEARIZABLE,
-                            bank -> List.copyOf(bank.journal().values())));
+            List<Receipt> journal = retry(
+                    "a read of the journal",
+                    () -> random.pick(members)
+                            .replica
+                            .read(
+                                    ReadLevel.LINEARIZABLE,
+                                    bank -> List.copyOf(bank.journal().values())));
             Map<String, Long> state = history.replay(journal).get(journal.size());
             if (IntStream.range(0, BankProgram.TIMERS).noneMatch(timer -> BankModel.hasTimer(state, timer))
                     && retry(

@@ -119,12 +119,14 @@ final class MigrationTest {
         return Replicated.transactional(Two.Site::new)
                 .commands(Two.Remind.class)
                 .onEvent(Two.Welcomed.class, (id, event) -> welcomed.add(event))
-                .migration("privacy", m -> m.rename("User.name", "login")
-                        .drop("User.password")
-                        .fill("User.id", UUID::randomUUID)
-                        .drop("Joined.password")
-                        .rename("Joined", "Welcomed")
-                        .rename("Remind.name", complete ? "login" : "other"))
+                .migration(
+                        "privacy",
+                        m -> m.rename("User.name", "login")
+                                .drop("User.password")
+                                .fill("User.id", UUID::randomUUID)
+                                .drop("Joined.password")
+                                .rename("Joined", "Welcomed")
+                                .rename("Remind.name", complete ? "login" : "other"))
                 .node(node -> node.limits(Limits.DEFAULT.withMaxCommandBytes(32 << 10)));
     }
 

@@ -137,12 +137,11 @@ public final class ExtensionCodec {
     }
 
     private static ChangeResponse encodeRemoval(RemovalReport report) {
-        ChangeRefusal refusal =
-                switch (report.source()) {
-                    case NON_LEADER -> null;
-                    case LEADER -> ChangeRefusal.NOTHING_TO_CHANGE;
-                    case LEADER_OF_FORMER_MEMBER -> ChangeRefusal.NOT_A_MEMBER;
-                };
+        ChangeRefusal refusal = switch (report.source()) {
+            case NON_LEADER -> null;
+            case LEADER -> ChangeRefusal.NOTHING_TO_CHANGE;
+            case LEADER_OF_FORMER_MEMBER -> ChangeRefusal.NOT_A_MEMBER;
+        };
         ForwardOutcome outcome = refusal == null ? ForwardOutcome.NOT_LEADER : ForwardOutcome.REFUSED;
         return new ChangeResponse(
                 report.from(),

@@ -152,8 +152,9 @@ public final class Commands {
         commands.put("receive", words -> receive(words.rest()));
         commands.put("drop", words -> {
             Predicate<Message> which = pattern(words);
-            group.network().stream().filter(which).forEach(m -> scenario.transcript()
-                    .traffic(Text.message(m) + "  (dropped)"));
+            group.network().stream()
+                    .filter(which)
+                    .forEach(m -> scenario.transcript().traffic(Text.message(m) + "  (dropped)"));
             group.network().removeIf(which);
         });
         commands.put("repeat", words -> {
@@ -165,8 +166,10 @@ public final class Commands {
             scenario.delayed().addAll(group.network().stream().filter(which).toList());
             group.network().removeIf(which);
         });
-        commands.put("copy", words -> scenario.delayed()
-                .addAll(group.network().stream().filter(pattern(words)).toList()));
+        commands.put(
+                "copy",
+                words -> scenario.delayed()
+                        .addAll(group.network().stream().filter(pattern(words)).toList()));
         commands.put("undelay", words -> {
             group.network().addAll(scenario.delayed());
             scenario.delayed().clear();

@@ -118,7 +118,8 @@ class BootstrapRulesTest {
         NodeId silent = leader.membersAt(address).get(0);
         assertThat(BootstrapRules.stepsFor(ReportText.parse("d list=ade remove=bc"), leader, id -> !id.equals(silent)))
                 .singleElement()
-                .isInstanceOfSatisfying(MembershipStep.Replace.class, step -> assertThat(step.leaving())
-                        .isEqualTo(silent));
+                .isInstanceOfSatisfying(
+                        MembershipStep.Replace.class,
+                        step -> assertThat(step.leaving()).isEqualTo(silent));
     }
 }

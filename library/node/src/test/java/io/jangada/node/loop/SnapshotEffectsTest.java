@@ -64,8 +64,9 @@ class SnapshotEffectsTest {
         node.snapshots.fail = true;
         node.carryOut(effects(e -> e.readChunk(new Effects.ReadChunk(OTHER, 1, snapshot, 0, 3))));
         node.runAll();
-        assertThat(only()).isInstanceOfSatisfying(Event.ChunkRead.class, read -> assertThat(read.chunk())
-                .isEmpty());
+        assertThat(only())
+                .isInstanceOfSatisfying(
+                        Event.ChunkRead.class, read -> assertThat(read.chunk()).isEmpty());
     }
 
     private SnapshotRequest piece(SnapshotMeta snapshot, long offset, String chunk) {

@@ -128,8 +128,9 @@ class OpenChangesTest {
         assertThat(committed(30, membership(List.of(A, B), List.of(C), List.of()), 4))
                 .isEmpty();
         assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(ChangeRefusedException.class, refused -> assertThat(refused.reason())
-                        .isEqualTo(ChangeRefusal.CATCH_UP_FAILED));
+                .isInstanceOfSatisfying(
+                        ChangeRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(ChangeRefusal.CATCH_UP_FAILED));
     }
 
     @Test
@@ -201,8 +202,9 @@ class OpenChangesTest {
         change.submitted(4, 0);
         strict.refused(new Effects.Refused(1, Refusal.NOT_LEADER, B), 0);
         assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(NotLeaderException.class, refused -> assertThat(refused.leader())
-                        .isEqualTo(B));
+                .isInstanceOfSatisfying(
+                        NotLeaderException.class,
+                        refused -> assertThat(refused.leader()).isEqualTo(B));
     }
 
     @Test
@@ -221,8 +223,9 @@ class OpenChangesTest {
         assertThat(changes.expire(status(4, B), SECOND)).containsExactly(change);
         assertThat(changes.expire(status(4, B), 60 * SECOND)).isEmpty();
         assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(ChangeRefusedException.class, refused -> assertThat(refused.reason())
-                        .isEqualTo(ChangeRefusal.NO_COMMIT_IN_TERM));
+                .isInstanceOfSatisfying(
+                        ChangeRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(ChangeRefusal.NO_COMMIT_IN_TERM));
     }
 
     /** The leader rejects a healthy learner too, until the learner's next report arrives. */
@@ -239,8 +242,9 @@ class OpenChangesTest {
         }
         changes.refused(behind, nowNanos);
         assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(ChangeRefusedException.class, refused -> assertThat(refused.reason())
-                        .isEqualTo(ChangeRefusal.LEARNER_BEHIND));
+                .isInstanceOfSatisfying(
+                        ChangeRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(ChangeRefusal.LEARNER_BEHIND));
     }
 
     @Test
@@ -283,7 +287,8 @@ class OpenChangesTest {
         List<Request.AppliedChange> finished = committed(10, membership(List.of(A), List.of(), List.of()), 4);
         finished.get(0).fail(RequestErrors.closed());
         assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(RaftException.class, why -> assertThat(why.safeToRetry())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        RaftException.class,
+                        why -> assertThat(why.safeToRetry()).isFalse());
     }
 }

@@ -86,8 +86,9 @@ class OpenTransfersTest {
         GroupOperation.Transfer transfer = transfer();
         ended(outcome, SELF);
         assertThat(Outcome.failureOf(transfer.future))
-                .isInstanceOfSatisfying(TransferFailedException.class, failed -> assertThat(failed.outcome())
-                        .isEqualTo(outcome));
+                .isInstanceOfSatisfying(
+                        TransferFailedException.class,
+                        failed -> assertThat(failed.outcome()).isEqualTo(outcome));
     }
 
     @Test
@@ -95,8 +96,9 @@ class OpenTransfersTest {
         GroupOperation.Transfer transfer = transfer();
         ended(TransferOutcome.NOT_LEADER, NEXT);
         assertThat(Outcome.failureOf(transfer.future))
-                .isInstanceOfSatisfying(NotLeaderException.class, refused -> assertThat(refused.leader())
-                        .isEqualTo(NEXT));
+                .isInstanceOfSatisfying(
+                        NotLeaderException.class,
+                        refused -> assertThat(refused.leader()).isEqualTo(NEXT));
     }
 
     @Test

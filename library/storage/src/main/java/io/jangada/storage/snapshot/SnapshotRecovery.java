@@ -100,8 +100,9 @@ public final class SnapshotRecovery {
     public SnapshotCatalog run(long coveredIndex) throws IOException {
         names = disk.list();
         LogFolder.deleteIfPresent(disk, names, List.of(FileNames.SNAPSHOT_STAGED, FileNames.PART_STAGED));
-        names.stream().filter(SnapshotCalls::isWorkFolder).forEach(name -> disk.path(name)
-                .ifPresent(FolderTree::deleteIfPossible));
+        names.stream()
+                .filter(SnapshotCalls::isWorkFolder)
+                .forEach(name -> disk.path(name).ifPresent(FolderTree::deleteIfPossible));
         SnapshotCatalog catalog = new SnapshotCatalog();
         List<String> newestFirst = new ArrayList<>(FileNames.snapshotsIn(names));
         newestFirst.sort((one, other) -> other.compareTo(one));

@@ -25,15 +25,14 @@ final class PemKeys {
     /** Returns the first private key in a file. */
     static PrivateKey privateKey(PemFile file) throws IOException {
         for (PemFile.Block block : file.blocks()) {
-            byte[] encoded =
-                    switch (block.label()) {
-                        case "PRIVATE KEY" -> block.content();
-                        case "RSA PRIVATE KEY" -> converted(RSA, Der.nothing(), block.content());
-                        case "EC PRIVATE KEY" ->
-                            converted("1.2.840.10045.2.1", curveOf(file, block.content()), block.content());
-                        case "ENCRYPTED PRIVATE KEY" -> throw file.passwordProblem();
-                        default -> null; // Such as a certificate in the same file.
-                    };
+            byte[] encoded = switch (block.label()) {
+                case "PRIVATE KEY" -> block.content();
+                case "RSA PRIVATE KEY" -> converted(RSA, Der.nothing(), block.content());
+                case "EC PRIVATE KEY" ->
+                    converted("1.2.840.10045.2.1", curveOf(file, block.content()), block.content());
+                case "ENCRYPTED PRIVATE KEY" -> throw file.passwordProblem();
+                default -> null; // Such as a certificate in the same file.
+            };
             if (encoded != null) {
                 return decode(file, "private", factory -> factory.generatePrivate(new PKCS8EncodedKeySpec(encoded)));
             }
@@ -47,14 +46,12 @@ final class PemKeys {
             if (block.label().equals("CERTIFICATE")) {
                 return file.certificates().get(0).getPublicKey();
             }
-            byte[] encoded =
-                    switch (block.label()) {
-                        case "PUBLIC KEY" -> block.content();
-                        case "RSA PUBLIC KEY" ->
-                            Der.sequence(
-                                    Der.sequence(Der.identifier(RSA), Der.nothing()), Der.bitString(block.content()));
-                        default -> null;
-                    };
+            byte[] encoded = switch (block.label()) {
+                case "PUBLIC KEY" -> block.content();
+                case "RSA PUBLIC KEY" ->
+                    Der.sequence(Der.sequence(Der.identifier(RSA), Der.nothing()), Der.bitString(block.content()));
+                default -> null;
+            };
             if (encoded != null) {
                 return decode(file, "public", factory -> factory.generatePublic(new X509EncodedKeySpec(encoded)));
             }
@@ -100,12 +97,11 @@ final class PemKeys {
 
     /** Returns whether both keys belong together. */
     static boolean match(PrivateKey privateKey, PublicKey publicKey) {
-        String algorithm =
-                switch (privateKey.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> privateKey.getAlgorithm();
-                };
+        String algorithm = switch (privateKey.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> privateKey.getAlgorithm();
+        };
         byte[] sample = {1, 2, 3};
         try {
             Signature signature = Signature.getInstance(algorithm);

@@ -150,8 +150,9 @@ final class RestoreChecks implements ReplayReport {
     /** Checks that no name has the time of one wrong clock. */
     void timesAreTrue() {
         if (!world.has(Trouble.CLOCK_JUMP)) {
-            world.bucket.objects.forEach(
-                    (name, stored) -> TIME.matcher(name).results().forEach(found -> {
+            world.bucket.objects.forEach((name, stored) -> TIME.matcher(name)
+                    .results()
+                    .forEach(found -> {
                         long millis = Instant.parse(TIME.matcher(found.group()).replaceAll("$1-$2-$3:$4:$5.$6Z"))
                                 .toEpochMilli();
                         require(

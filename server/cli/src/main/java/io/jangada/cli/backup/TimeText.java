@@ -89,15 +89,14 @@ final class TimeText {
         LocalDateTime local;
         try {
             String day = Objects.requireNonNullElse(parts.group("day"), "today");
-            LocalDate date =
-                    switch (day.toLowerCase(Locale.ROOT)) {
-                        case "today" -> LocalDate.ofInstant(now, zone);
-                        case "yesterday" -> LocalDate.ofInstant(now, zone).minusDays(1);
-                        default ->
-                            printed
-                                    ? LocalDate.parse(day + parts.group("year") + parts.group("lateYear"), PRINTED_DAY)
-                                    : LocalDate.parse(day);
-                    };
+            LocalDate date = switch (day.toLowerCase(Locale.ROOT)) {
+                case "today" -> LocalDate.ofInstant(now, zone);
+                case "yesterday" -> LocalDate.ofInstant(now, zone).minusDays(1);
+                default ->
+                    printed
+                            ? LocalDate.parse(day + parts.group("year") + parts.group("lateYear"), PRINTED_DAY)
+                            : LocalDate.parse(day);
+            };
             local = date.atTime(clock(parts));
         } catch (DateTimeException e) {
             throw new IllegalArgumentException("there is no such date or time. " + FORMS, e);

@@ -90,8 +90,9 @@ public final class ClusterClient {
     }
 
     public MemberListResponse members() {
-        return call(REPEATABLE, channel -> ClusterGrpc.newBlockingStub(channel)
-                .memberList(MemberListRequest.getDefaultInstance()));
+        return call(
+                REPEATABLE,
+                channel -> ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance()));
     }
 
     public MemberUpdateResponse updateMember(MemberUpdateRequest request) {
@@ -161,8 +162,9 @@ public final class ClusterClient {
     }
 
     public LeaseLeasesResponse leases() {
-        return call(REPEATABLE, channel -> LeaseGrpc.newBlockingStub(channel)
-                .leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
+        return call(
+                REPEATABLE,
+                channel -> LeaseGrpc.newBlockingStub(channel).leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
     }
 
     /** Lists, raises or disarms alarms. A second execution has the same effect. */

@@ -115,8 +115,9 @@ public final class OwnerProcess {
             List<ProcessHandle> descendants =
                     process.isAlive() ? process.descendants().toList() : List.of();
             process.destroyForcibly().onExit().join();
-            descendants.stream().filter(ProcessHandle::destroyForcibly).forEach(each -> each.onExit()
-                    .join());
+            descendants.stream()
+                    .filter(ProcessHandle::destroyForcibly)
+                    .forEach(each -> each.onExit().join());
         }
     }
 }

@@ -32,9 +32,10 @@ final class GroupCreation {
         this.admin = admin;
         this.hosts = hosts;
         this.options = options;
-        admin.hosts(silent -> {}).forEach(host -> host.replicas()
-                .forEach(each -> before.computeIfAbsent(each.group(), key -> new HashMap<>())
-                        .put(host.id(), each.members().membership())));
+        admin.hosts(silent -> {})
+                .forEach(host -> host.replicas()
+                        .forEach(each -> before.computeIfAbsent(each.group(), key -> new HashMap<>())
+                                .put(host.id(), each.members().membership())));
     }
 
     void create(GroupId group, @Nullable Path backup) {

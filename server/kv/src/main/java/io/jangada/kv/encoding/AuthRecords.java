@@ -29,13 +29,12 @@ public final class AuthRecords {
 
     /** Reads a permission that {@link #write} has written. */
     public static Permission readPermission(CommandReader in) {
-        Permission.Type type =
-                switch (in.octet()) {
-                    case 0 -> Permission.Type.READ;
-                    case 1 -> Permission.Type.WRITE;
-                    case 2 -> Permission.Type.READWRITE;
-                    default -> throw in.wrong("unknown type of a permission");
-                };
+        Permission.Type type = switch (in.octet()) {
+            case 0 -> Permission.Type.READ;
+            case 1 -> Permission.Type.WRITE;
+            case 2 -> Permission.Type.READWRITE;
+            default -> throw in.wrong("unknown type of a permission");
+        };
         return new Permission(type, in.bytes(), in.bytes());
     }
 

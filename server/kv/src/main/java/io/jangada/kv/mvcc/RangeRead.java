@@ -191,14 +191,13 @@ public final class RangeRead {
     /** Returns the requested order. Ties are ordered by key, so that all nodes return the same response. */
     private Comparator<Candidate> order() {
         Comparator<Candidate> byKey = Comparator.comparing(one -> one.row().key());
-        Comparator<Candidate> by =
-                switch (request.sortTarget()) {
-                    case KEY -> byKey;
-                    case VERSION -> Comparator.comparingLong(one -> one.row().version());
-                    case CREATE -> Comparator.comparingLong(one -> one.row().create());
-                    case MOD -> Comparator.comparingLong(one -> one.row().mod());
-                    case VALUE -> Comparator.comparing(Candidate::value);
-                };
+        Comparator<Candidate> by = switch (request.sortTarget()) {
+            case KEY -> byKey;
+            case VERSION -> Comparator.comparingLong(one -> one.row().version());
+            case CREATE -> Comparator.comparingLong(one -> one.row().create());
+            case MOD -> Comparator.comparingLong(one -> one.row().mod());
+            case VALUE -> Comparator.comparing(Candidate::value);
+        };
         return (request.sortOrder() == SortOrder.DESCEND ? by.reversed() : by).thenComparing(byKey);
     }
 }

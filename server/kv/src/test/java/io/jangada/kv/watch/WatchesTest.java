@@ -338,7 +338,8 @@ class WatchesTest {
         List<WatchEvent> events = previous.poll(MEBIBYTE).events();
         assertThat(events.get(0).prevKv()).isNull();
         assertThat(events.get(1).prevKv()).isEqualTo(events.get(0).kv());
-        assertThat(plain.poll(MEBIBYTE).events()).hasSize(2).allSatisfy(event -> assertThat(event.prevKv())
-                .isNull());
+        assertThat(plain.poll(MEBIBYTE).events())
+                .hasSize(2)
+                .allSatisfy(event -> assertThat(event.prevKv()).isNull());
     }
 }

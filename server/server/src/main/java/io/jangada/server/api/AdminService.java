@@ -241,27 +241,29 @@ final class AdminService {
 
     void change(ChangeRequest request, UnaryCall<ChangeResponse> call) {
         call.asRoot(() -> {
-            boolean adds =
-                    switch (request.getKind()) {
-                        case ADD_VOTER, ADD_LEARNER, REPLACE -> true;
-                        case PROMOTE, DEMOTE, REMOVE -> false;
-                        case UNKNOWN, UNRECOGNIZED ->
-                            throw new ExplainedException(Status.INVALID_ARGUMENT.withDescription(
-                                    "etcdserver: this version does not support this type of membership change."
-                                            + " Upgrade the server"));
-                    };
+            boolean adds = switch (request.getKind()) {
+                case ADD_VOTER, ADD_LEARNER, REPLACE -> true;
+                case PROMOTE, DEMOTE, REMOVE -> false;
+                case UNKNOWN, UNRECOGNIZED ->
+                    throw new ExplainedException(Status.INVALID_ARGUMENT.withDescription(
+                            "etcdserver: this version does not support this type of membership change."
+                                    + " Upgrade the server"));
+            };
             requireUsedFields(request, adds);
             NodeId subject = adds ? MemberChanges.newIdentity() : new NodeId(request.getId());
             MembershipRequests.Plan plan = plan(request, subject);
             CompletableFuture<MembershipAt> done = adds
                     ? membership.add(subject, plan, call.deadlineNanos(), call.eventLoop())
                     : membership.change(plan, call.deadlineNanos(), call.eventLoop());
-            reads.sendAfterChange(call, explained(done), now -> ChangeResponse.newBuilder()
-                    .setHeader(headers.at(0))
-                    .setId(subject.value())
-                    .setMembership(describe(now))
-                    .putAllSettings(adds ? givenSettings() : Map.of())
-                    .build());
+            reads.sendAfterChange(
+                    call,
+                    explained(done),
+                    now -> ChangeResponse.newBuilder()
+                            .setHeader(headers.at(0))
+                            .setId(subject.value())
+                            .setMembership(describe(now))
+                            .putAllSettings(adds ? givenSettings() : Map.of())
+                            .build());
         });
     }
 

@@ -121,10 +121,12 @@ final class AuthService {
                 connection,
                 call::whenCancelled,
                 change -> commands.propose(change, Caller.SERVER, call.eventLoop()));
-        call.replyAfter(withCurrentUsers(login, call), token -> AuthenticateResponse.newBuilder()
-                .setHeader(header())
-                .setToken(token)
-                .build());
+        call.replyAfter(
+                withCurrentUsers(login, call),
+                token -> AuthenticateResponse.newBuilder()
+                        .setHeader(header())
+                        .setToken(token)
+                        .build());
     }
 
     /**
@@ -269,15 +271,17 @@ final class AuthService {
     }
 
     void authDisable(AuthDisableRequest request, UnaryCall<AuthDisableResponse> call) {
-        change(call, () -> new AuthRequest.Disable(), header -> AuthDisableResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        change(
+                call,
+                () -> new AuthRequest.Disable(),
+                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
     }
 
     void userDelete(AuthUserDeleteRequest request, UnaryCall<AuthUserDeleteResponse> call) {
-        change(call, () -> new AuthRequest.DeleteUser(request.getName()), header -> AuthUserDeleteResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        change(
+                call,
+                () -> new AuthRequest.DeleteUser(request.getName()),
+                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
     }
 
     void userGrantRole(AuthUserGrantRoleRequest request, UnaryCall<AuthUserGrantRoleResponse> call) {
@@ -298,15 +302,17 @@ final class AuthService {
     }
 
     void roleAdd(AuthRoleAddRequest request, UnaryCall<AuthRoleAddResponse> call) {
-        change(call, () -> new AuthRequest.AddRole(request.getName()), header -> AuthRoleAddResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        change(
+                call,
+                () -> new AuthRequest.AddRole(request.getName()),
+                header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
     }
 
     void roleDelete(AuthRoleDeleteRequest request, UnaryCall<AuthRoleDeleteResponse> call) {
-        change(call, () -> new AuthRequest.DeleteRole(request.getRole()), header -> AuthRoleDeleteResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        change(
+                call,
+                () -> new AuthRequest.DeleteRole(request.getRole()),
+                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
     }
 
     void roleGrantPermission(AuthRoleGrantPermissionRequest request, UnaryCall<AuthRoleGrantPermissionResponse> call) {

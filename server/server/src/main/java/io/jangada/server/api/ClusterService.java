@@ -92,10 +92,13 @@ final class ClusterService {
 
     void memberRemove(MemberRemoveRequest request, UnaryCall<MemberRemoveResponse> call) {
         NodeId id = new NodeId(request.getID());
-        change(call, now -> MemberChanges.remove(now.membership(), id), () -> MemberRemoveResponse.newBuilder()
-                .setHeader(headers.at(0))
-                .addAllMembers(members())
-                .build());
+        change(
+                call,
+                now -> MemberChanges.remove(now.membership(), id),
+                () -> MemberRemoveResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllMembers(members())
+                        .build());
     }
 
     void memberUpdate(MemberUpdateRequest request, UnaryCall<MemberUpdateResponse> call) {
@@ -111,10 +114,13 @@ final class ClusterService {
 
     void memberPromote(MemberPromoteRequest request, UnaryCall<MemberPromoteResponse> call) {
         NodeId id = new NodeId(request.getID());
-        change(call, now -> MemberChanges.promote(now.membership(), id), () -> MemberPromoteResponse.newBuilder()
-                .setHeader(headers.at(0))
-                .addAllMembers(members())
-                .build());
+        change(
+                call,
+                now -> MemberChanges.promote(now.membership(), id),
+                () -> MemberPromoteResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllMembers(members())
+                        .build());
     }
 
     private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {

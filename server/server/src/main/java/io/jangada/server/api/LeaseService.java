@@ -74,11 +74,13 @@ final class LeaseService {
 
     void leaseGrant(io.jangada.etcd.rpc.LeaseGrantRequest request, UnaryCall<LeaseGrantResponse> call) {
         LeaseGrantRequest grant = commands.grant(request.getID(), request.getTTL());
-        call.replyAfter(commands.propose(grant, call), granted -> LeaseGrantResponse.newBuilder()
-                .setHeader(headers.at(granted.revision()))
-                .setID(grant.id())
-                .setTTL(grant.ttlSeconds())
-                .build());
+        call.replyAfter(
+                commands.propose(grant, call),
+                granted -> LeaseGrantResponse.newBuilder()
+                        .setHeader(headers.at(granted.revision()))
+                        .setID(grant.id())
+                        .setTTL(grant.ttlSeconds())
+                        .build());
     }
 
     void leaseRevoke(io.jangada.etcd.rpc.LeaseRevokeRequest request, UnaryCall<LeaseRevokeResponse> call) {

@@ -46,8 +46,10 @@ final class LockService {
 
     void unlock(UnlockRequest request, UnaryCall<UnlockResponse> call) {
         DeleteRangeRequest delete = new DeleteRangeRequest(ByteStrings.of(request.getKey()), Bytes.EMPTY, false);
-        call.replyAfter(commands.propose(delete, call), deleted -> UnlockResponse.newBuilder()
-                .setHeader(headers.at(deleted.revision()))
-                .build());
+        call.replyAfter(
+                commands.propose(delete, call),
+                deleted -> UnlockResponse.newBuilder()
+                        .setHeader(headers.at(deleted.revision()))
+                        .build());
     }
 }

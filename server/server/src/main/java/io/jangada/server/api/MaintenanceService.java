@@ -138,10 +138,12 @@ final class MaintenanceService {
     void alarm(AlarmRequest request, UnaryCall<AlarmResponse> call) {
         call.after(
                 alarmCalls.execute(request, call),
-                members -> reads.send(call, StoreReads.whole(() -> AlarmResponse.newBuilder()
-                        .setHeader(headers.at(0))
-                        .addAllAlarms(members.get())
-                        .build())));
+                members -> reads.send(
+                        call,
+                        StoreReads.whole(() -> AlarmResponse.newBuilder()
+                                .setHeader(headers.at(0))
+                                .addAllAlarms(members.get())
+                                .build())));
     }
 
     /**
@@ -157,16 +159,14 @@ final class MaintenanceService {
      * ever in progress.
      */
     void downgrade(DowngradeRequest request, UnaryCall<DowngradeResponse> call) {
-        ServerError error =
-                switch (request.getAction()) {
-                    case VALIDATE, ENABLE ->
-                        VERSION.matcher(request.getVersion()).matches()
-                                ? ServerError.NO_DOWNGRADE_TARGET
-                                : ServerError.BAD_DOWNGRADE_VERSION;
-                    case CANCEL -> ServerError.NO_DOWNGRADE;
-                    case UNRECOGNIZED ->
-                        throw new UnknownEnumValueException("downgrade action", request.getActionValue());
-                };
+        ServerError error = switch (request.getAction()) {
+            case VALIDATE, ENABLE ->
+                VERSION.matcher(request.getVersion()).matches()
+                        ? ServerError.NO_DOWNGRADE_TARGET
+                        : ServerError.BAD_DOWNGRADE_VERSION;
+            case CANCEL -> ServerError.NO_DOWNGRADE;
+            case UNRECOGNIZED -> throw new UnknownEnumValueException("downgrade action", request.getActionValue());
+        };
         throw new ServerException(error);
     }
 

@@ -49,9 +49,10 @@ final class WatchService {
 
     ServerServiceDefinition definition() {
         return new ServiceMethods(backend, WatchGrpc.getServiceDescriptor())
-                .stream(WatchGrpc.getWatchMethod(), ServerCalls.asyncBidiStreamingCall(observer -> new WatchStream(
-                                        this, observer, streams)
-                                .begin()))
+                .stream(
+                                WatchGrpc.getWatchMethod(),
+                                ServerCalls.asyncBidiStreamingCall(
+                                        observer -> new WatchStream(this, observer, streams).begin()))
                         .build();
     }
 

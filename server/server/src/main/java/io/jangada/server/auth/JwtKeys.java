@@ -66,14 +66,13 @@ record JwtKeys(String method, @Nullable Key signing, Key checking) {
     }
 
     private static Key suitable(String method, Key key, Path file) {
-        boolean suitable =
-                switch (method) {
-                    case "ES256" -> curveBits(key) == 256;
-                    case "ES384" -> curveBits(key) == 384;
-                    case "ES512" -> curveBits(key) == 521;
-                    case "EdDSA" -> key instanceof EdECKey;
-                    default -> key instanceof RSAKey;
-                };
+        boolean suitable = switch (method) {
+            case "ES256" -> curveBits(key) == 256;
+            case "ES384" -> curveBits(key) == 384;
+            case "ES512" -> curveBits(key) == 521;
+            case "EdDSA" -> key instanceof EdECKey;
+            default -> key instanceof RSAKey;
+        };
         if (!suitable) {
             String type = key instanceof ECKey ? "EC with " + curveBits(key) + " bits" : key.getAlgorithm();
             throw new IllegalArgumentException("the key in " + file + " cannot be used for " + method + ": its type is "

@@ -146,10 +146,12 @@ public final class ServerEndpoint {
 
     /** Returns a channel whose calls have no time limit. Pings detect a server that has disappeared. */
     public Channel unlimited() {
-        ManagedChannel channel = CHANNELS.computeIfAbsent(new Target(url, trust), unused -> builder()
-                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
-                .build());
+        ManagedChannel channel = CHANNELS.computeIfAbsent(
+                new Target(url, trust),
+                unused -> builder()
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
+                        .build());
         if (contact != null) {
             contact.await(channel);
         }

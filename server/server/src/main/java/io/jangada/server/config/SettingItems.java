@@ -86,8 +86,11 @@ final class SettingItems {
 
     /** An authority stays the same if its certificate is renewed with the same key. */
     static List<String> authorities(ServerConfig config, Setting setting) {
-        return ofFile(config, setting, file -> file.certificates().stream()
-                .map(certificate -> certificate.getPublicKey().getEncoded()));
+        return ofFile(
+                config,
+                setting,
+                file -> file.certificates().stream()
+                        .map(certificate -> certificate.getPublicKey().getEncoded()));
     }
 
     static List<String> file(ServerConfig config, Setting setting) {

@@ -81,16 +81,14 @@ final class ConsoleCalls {
             return gateway.call(exchange, method);
         }
         // As in /metrics, the totals need no user.
-        Report report =
-                switch (name) {
-                    case "session" -> caller -> CompletableFuture.completedFuture(session(caller));
-                    case "cluster" ->
-                        caller -> others.states(tokenForMembers(caller)).thenApply(this::cluster);
-                    case "load" -> caller -> CompletableFuture.completedFuture(load.json());
-                    case "slow" -> caller -> CompletableFuture.completedFuture(slowRequests(caller));
-                    case "transfer-at-leader" -> caller -> transferAtLeader(caller, exchange.parameters("target"));
-                    default -> null;
-                };
+        Report report = switch (name) {
+            case "session" -> caller -> CompletableFuture.completedFuture(session(caller));
+            case "cluster" -> caller -> others.states(tokenForMembers(caller)).thenApply(this::cluster);
+            case "load" -> caller -> CompletableFuture.completedFuture(load.json());
+            case "slow" -> caller -> CompletableFuture.completedFuture(slowRequests(caller));
+            case "transfer-at-leader" -> caller -> transferAtLeader(caller, exchange.parameters("target"));
+            default -> null;
+        };
         return report == null
                 ? null
                 : exchange.respond(REPORT_BYTES, () -> respond(name, report, callerOf(exchange), gateway));

@@ -259,15 +259,14 @@ final class MissingWrites {
     }
 
     private static boolean holds(Compare compare, KeyValue version) {
-        int order =
-                switch (compare.getTarget()) {
-                    case VERSION -> Long.compare(version.getVersion(), compare.getVersion());
-                    case CREATE -> Long.compare(version.getCreateRevision(), compare.getCreateRevision());
-                    case MOD -> Long.compare(version.getModRevision(), compare.getModRevision());
-                    case LEASE -> Long.compare(version.getLease(), compare.getLease());
-                    case VALUE -> EtcdSchema.bytes(version.getValue()).compareTo(EtcdSchema.bytes(compare.getValue()));
-                    case UNRECOGNIZED -> 0;
-                };
+        int order = switch (compare.getTarget()) {
+            case VERSION -> Long.compare(version.getVersion(), compare.getVersion());
+            case CREATE -> Long.compare(version.getCreateRevision(), compare.getCreateRevision());
+            case MOD -> Long.compare(version.getModRevision(), compare.getModRevision());
+            case LEASE -> Long.compare(version.getLease(), compare.getLease());
+            case VALUE -> EtcdSchema.bytes(version.getValue()).compareTo(EtcdSchema.bytes(compare.getValue()));
+            case UNRECOGNIZED -> 0;
+        };
         return switch (compare.getResult()) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;

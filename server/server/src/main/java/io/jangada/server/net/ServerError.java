@@ -129,34 +129,33 @@ public enum ServerError {
 
     /** Returns the gRPC status for a request that the store rejects. */
     public static Status statusOf(KvError error) {
-        Status.Code code =
-                switch (error) {
-                    case EMPTY_KEY,
-                            KEY_NOT_FOUND,
-                            VALUE_PROVIDED,
-                            LEASE_PROVIDED,
-                            TOO_MANY_OPS,
-                            DUPLICATE_KEY,
-                            INVALID_SORT_OPTION,
-                            USER_EMPTY,
-                            ROLE_EMPTY,
-                            PERMISSION_NOT_GIVEN,
-                            INVALID_AUTH_MANAGEMENT,
-                            OLD_CREDENTIALS -> Status.Code.INVALID_ARGUMENT;
-                    case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
-                    case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
-                    case LEASE_EXISTS,
-                            LEASES_WAIT,
-                            USER_EXISTS,
-                            USER_NOT_FOUND,
-                            ROLE_EXISTS,
-                            ROLE_NOT_FOUND,
-                            ROLE_NOT_GRANTED,
-                            PERMISSION_NOT_GRANTED,
-                            ROOT_USER_MISSING,
-                            ROOT_ROLE_MISSING -> Status.Code.FAILED_PRECONDITION;
-                    case COMPACTED, FUTURE_REVISION, LEASE_TTL_TOO_LARGE -> Status.Code.OUT_OF_RANGE;
-                };
+        Status.Code code = switch (error) {
+            case EMPTY_KEY,
+                    KEY_NOT_FOUND,
+                    VALUE_PROVIDED,
+                    LEASE_PROVIDED,
+                    TOO_MANY_OPS,
+                    DUPLICATE_KEY,
+                    INVALID_SORT_OPTION,
+                    USER_EMPTY,
+                    ROLE_EMPTY,
+                    PERMISSION_NOT_GIVEN,
+                    INVALID_AUTH_MANAGEMENT,
+                    OLD_CREDENTIALS -> Status.Code.INVALID_ARGUMENT;
+            case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
+            case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
+            case LEASE_EXISTS,
+                    LEASES_WAIT,
+                    USER_EXISTS,
+                    USER_NOT_FOUND,
+                    ROLE_EXISTS,
+                    ROLE_NOT_FOUND,
+                    ROLE_NOT_GRANTED,
+                    PERMISSION_NOT_GRANTED,
+                    ROOT_USER_MISSING,
+                    ROOT_ROLE_MISSING -> Status.Code.FAILED_PRECONDITION;
+            case COMPACTED, FUTURE_REVISION, LEASE_TTL_TOO_LARGE -> Status.Code.OUT_OF_RANGE;
+        };
         return code.toStatus().withDescription(error.text());
     }
 }

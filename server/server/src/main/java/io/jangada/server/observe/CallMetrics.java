@@ -76,13 +76,12 @@ record CallMetrics(CallCounts calls, MetricsText text) {
     }
 
     private static String labelsOf(MethodDescriptor<?, ?> method) {
-        String type =
-                switch (method.getType()) {
-                    case UNARY -> "unary";
-                    case CLIENT_STREAMING -> "client_stream";
-                    case SERVER_STREAMING -> "server_stream";
-                    case BIDI_STREAMING, UNKNOWN -> "bidi_stream";
-                };
+        String type = switch (method.getType()) {
+            case UNARY -> "unary";
+            case CLIENT_STREAMING -> "client_stream";
+            case SERVER_STREAMING -> "server_stream";
+            case BIDI_STREAMING, UNKNOWN -> "bidi_stream";
+        };
         return String.join(
                 ",",
                 label("grpc_method", String.valueOf(method.getBareMethodName())),

@@ -75,12 +75,11 @@ public final class ProcessLog {
         encoder.setCharset(StandardCharsets.UTF_8);
         encoder.setLayout(layout);
         encoder.start();
-        OutputStreamAppender<ILoggingEvent> appender =
-                switch (output) {
-                    case LogSettings.STDERR -> console("System.err");
-                    case LogSettings.STDOUT -> console("System.out");
-                    default -> file(output, settings.rotation());
-                };
+        OutputStreamAppender<ILoggingEvent> appender = switch (output) {
+            case LogSettings.STDERR -> console("System.err");
+            case LogSettings.STDOUT -> console("System.out");
+            default -> file(output, settings.rotation());
+        };
         appender.setContext(context);
         appender.setName(output);
         appender.setEncoder(encoder);

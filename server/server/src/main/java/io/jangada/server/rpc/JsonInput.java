@@ -189,15 +189,14 @@ final class JsonInput extends JsonReader {
     }
 
     private RuntimeException wrongType(String expected) throws IOException {
-        String found =
-                switch (peek()) {
-                    case BEGIN_OBJECT -> "an object";
-                    case BEGIN_ARRAY -> "a list";
-                    case NUMBER -> "a number";
-                    case BOOLEAN -> "a boolean";
-                    case NULL -> "null";
-                    default -> "a string";
-                };
+        String found = switch (peek()) {
+            case BEGIN_OBJECT -> "an object";
+            case BEGIN_ARRAY -> "a list";
+            case NUMBER -> "a number";
+            case BOOLEAN -> "a boolean";
+            case NULL -> "null";
+            default -> "a string";
+        };
         return invalid(nameOf(getPath()) + " is " + found + ", but must be " + expected);
     }
 

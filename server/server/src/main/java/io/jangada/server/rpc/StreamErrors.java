@@ -35,13 +35,12 @@ final class StreamErrors {
         if (text == null || !text.startsWith(OF_SERVER) || !REOPENED.contains(name)) {
             return status;
         }
-        boolean onlyHere =
-                switch (status.getCode()) {
-                    case RESOURCE_EXHAUSTED -> true;
-                    // The Go client repeats a backup at the same member without a limit, so its job would hang.
-                    case DATA_LOSS -> !name.equals(SNAPSHOT);
-                    default -> !needsLeader && text.equals(ServerError.NO_LEADER.text());
-                };
+        boolean onlyHere = switch (status.getCode()) {
+            case RESOURCE_EXHAUSTED -> true;
+            // The Go client repeats a backup at the same member without a limit, so its job would hang.
+            case DATA_LOSS -> !name.equals(SNAPSHOT);
+            default -> !needsLeader && text.equals(ServerError.NO_LEADER.text());
+        };
         return onlyHere
                 ? Status.UNAVAILABLE.withDescription(OF_SERVER + "this member cannot serve the stream ("
                         + text.substring(OF_SERVER.length()) + "). Use another member, or repeat later")

@@ -51,8 +51,9 @@ class DeniedClientsTest {
     /** Returns the status and the content of the answer. Names in angle brackets are keys, which are sent in Base64. */
     private static String answer(String call, String token) throws IOException, InterruptedException {
         String[] parts = call.split(" ", 2);
-        String body = KEY.matcher(parts[1]).replaceAll(key -> Base64.getEncoder()
-                .encodeToString(key.group(1).getBytes(StandardCharsets.UTF_8)));
+        String body = KEY.matcher(parts[1])
+                .replaceAll(
+                        key -> Base64.getEncoder().encodeToString(key.group(1).getBytes(StandardCharsets.UTF_8)));
         HttpResponse<String> response = CLIENT.send(
                 HttpRequest.newBuilder(URI.create("http://" + PORT.authority() + "/v3/" + parts[0]))
                         .header("Authorization", token)

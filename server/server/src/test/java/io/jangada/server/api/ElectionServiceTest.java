@@ -149,10 +149,12 @@ class ElectionServiceTest {
     }
 
     private static void assertError(ThrowingCallable call, String expected) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode() + " "
-                                + failure.getStatus().getDescription())
-                .isEqualTo(expected));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode() + " "
+                                        + failure.getStatus().getDescription())
+                                .isEqualTo(expected));
     }
 
     private static ByteString bytes(String text) {

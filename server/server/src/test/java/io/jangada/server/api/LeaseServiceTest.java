@@ -259,9 +259,11 @@ class LeaseServiceTest {
     }
 
     private static void assertError(ThrowingCallable call, String expected) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode() + " "
-                                + failure.getStatus().getDescription())
-                .isEqualTo(expected));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode() + " "
+                                        + failure.getStatus().getDescription())
+                                .isEqualTo(expected));
     }
 }

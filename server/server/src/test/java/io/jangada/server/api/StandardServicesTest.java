@@ -63,9 +63,10 @@ class StandardServicesTest {
         port.node().lead(TestPort.OTHER, 5);
         assertThat(statuses.next().getStatus()).isEqualTo(ServingStatus.SERVING);
         port.stop();
-        assertThatThrownBy(statuses::next).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode())
-                .isEqualTo(Status.Code.UNAVAILABLE));
+        assertThatThrownBy(statuses::next)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
     }
 
     /** etcd has no status for single services either. */

@@ -176,7 +176,8 @@ class ClusterRequestsTest {
         assertThatThrownBy(() -> request.get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
-                .isInstanceOfSatisfying(ServerException.class, failure -> assertThat(failure.error())
-                        .isEqualTo(error));
+                .isInstanceOfSatisfying(
+                        ServerException.class,
+                        failure -> assertThat(failure.error()).isEqualTo(error));
     }
 }

@@ -22,9 +22,10 @@ class PortCheckTest {
     void aPortInUseIsReportedWithItsProcess() throws IOException {
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HttpUrl url = new HttpUrl("127.0.0.1", busy.getLocalPort());
-            assertThat(PortCheck.problem(url, OPTION)).hasValueSatisfying(problem -> assertThat(problem)
-                    .startsWith("cannot listen on " + url.authority() + ": the port is in use")
-                    .endsWith("Stop that process, or choose another port with " + OPTION));
+            assertThat(PortCheck.problem(url, OPTION))
+                    .hasValueSatisfying(problem -> assertThat(problem)
+                            .startsWith("cannot listen on " + url.authority() + ": the port is in use")
+                            .endsWith("Stop that process, or choose another port with " + OPTION));
         }
     }
 
@@ -40,8 +41,9 @@ class PortCheckTest {
     @Test
     void aJvmWithoutIpv6IsReported() {
         assumeTrue(Boolean.getBoolean("java.net.preferIPv4Stack"));
-        assertThat(PortCheck.problem(new HttpUrl("[::1]", 0), OPTION)).hasValueSatisfying(problem -> assertThat(problem)
-                .contains("It was started with -Djava.net.preferIPv4Stack=true")
-                .endsWith(OPTION));
+        assertThat(PortCheck.problem(new HttpUrl("[::1]", 0), OPTION))
+                .hasValueSatisfying(problem -> assertThat(problem)
+                        .contains("It was started with -Djava.net.preferIPv4Stack=true")
+                        .endsWith(OPTION));
     }
 }

@@ -71,19 +71,18 @@ class JsonRequestsTest {
     private static Message sample(Message.Builder message, Random random, int levels) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             for (int i = levels == 0 ? 0 : random.nextInt(3); i > 0; i--) {
-                Object value =
-                        switch (field.getJavaType()) {
-                            case MESSAGE -> sample(message.newBuilderForField(field), random, levels - 1);
-                            case LONG -> random.nextLong() >> random.nextInt(64);
-                            case BOOLEAN -> random.nextBoolean();
-                            case STRING -> "é\n\"😀".repeat(random.nextInt(40));
-                            case BYTE_STRING -> ByteString.copyFromUtf8("ÿ?>".repeat(random.nextInt(40)));
-                            case ENUM -> {
-                                List<?> values = field.getEnumType().getValues();
-                                yield values.get(random.nextInt(values.size()));
-                            }
-                            default -> throw new AssertionError("the parser does not know the type of " + field);
-                        };
+                Object value = switch (field.getJavaType()) {
+                    case MESSAGE -> sample(message.newBuilderForField(field), random, levels - 1);
+                    case LONG -> random.nextLong() >> random.nextInt(64);
+                    case BOOLEAN -> random.nextBoolean();
+                    case STRING -> "é\n\"😀".repeat(random.nextInt(40));
+                    case BYTE_STRING -> ByteString.copyFromUtf8("ÿ?>".repeat(random.nextInt(40)));
+                    case ENUM -> {
+                        List<?> values = field.getEnumType().getValues();
+                        yield values.get(random.nextInt(values.size()));
+                    }
+                    default -> throw new AssertionError("the parser does not know the type of " + field);
+                };
                 if (field.isRepeated()) {
                     message.addRepeatedField(field, value);
                 } else {

@@ -31,8 +31,8 @@ final class LabRunner implements AutoCloseable {
     LabRunner(LabPlan plan) {
         this.plan = plan;
         this.jobs = plan.scenarios().stream()
-                .flatMap(
-                        scenario -> LongStream.range(0, plan.times()).mapToObj(i -> new Job(scenario, plan.seed() + i)))
+                .flatMap(scenario ->
+                        LongStream.range(0, plan.times()).mapToObj(i -> new Job(scenario, plan.seed() + i)))
                 .iterator();
         this.threads = Executors.newFixedThreadPool(plan.parallel(), body -> {
             Thread thread = new Thread(body, "lab");

@@ -41,8 +41,11 @@ record GenericScenario(
     /** Returns this scenario with its part and name in the course. */
     Scenario named(LabPart part, String name) {
         return new Scenario(
-                part, name, title(), servers, setting -> new GenericScenarioRun(this, new KvLab(setting, setup()))
-                        .play());
+                part,
+                name,
+                title(),
+                servers,
+                setting -> new GenericScenarioRun(this, new KvLab(setting, setup())).play());
     }
 
     private KvLab.Setup setup() {

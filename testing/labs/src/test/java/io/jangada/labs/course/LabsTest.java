@@ -77,7 +77,8 @@ class LabsTest {
     @Test
     void everyScenarioIsFoundByItsName() {
         Labs all = Labs.all();
-        assertThat(all.scenarios()).isNotEmpty().allSatisfy(scenario -> assertThat(all.find(scenario.name()))
-                .containsExactly(scenario));
+        assertThat(all.scenarios())
+                .isNotEmpty()
+                .allSatisfy(scenario -> assertThat(all.find(scenario.name())).containsExactly(scenario));
     }
 }

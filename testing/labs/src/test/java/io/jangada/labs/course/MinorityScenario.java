@@ -31,8 +31,11 @@ final class MinorityScenario {
 
     static Scenario scenario() {
         return new Scenario(
-                LabPart.LOG, "Minority", "nothing from a minority", SERVERS, setting -> new MinorityScenario(setting)
-                        .play());
+                LabPart.LOG,
+                "Minority",
+                "nothing from a minority",
+                SERVERS,
+                setting -> new MinorityScenario(setting).play());
     }
 
     private Outcome play() {

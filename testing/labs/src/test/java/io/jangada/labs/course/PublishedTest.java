@@ -106,8 +106,10 @@ class PublishedTest {
 
     @Test
     void everyScenarioHasARow() {
-        assertThat(Labs.all().scenarios()).isNotEmpty().allSatisfy(scenario -> assertThat(Published.of(scenario))
-                .as("samples of %s", scenario.name())
-                .isNotEmpty());
+        assertThat(Labs.all().scenarios())
+                .isNotEmpty()
+                .allSatisfy(scenario -> assertThat(Published.of(scenario))
+                        .as("samples of %s", scenario.name())
+                        .isNotEmpty());
     }
 }

@@ -158,9 +158,12 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
 
     /** Waits for a leader, and returns a running node that it reaches. */
     public TestNode<R, M> follower() {
-        return await("the leader reaches no other node", () -> findLeader().flatMap(leader -> nodes.stream()
-                .filter(node -> node != leader && reach(leader, node))
-                .findFirst()));
+        return await(
+                "the leader reaches no other node",
+                () -> findLeader()
+                        .flatMap(leader -> nodes.stream()
+                                .filter(node -> node != leader && reach(leader, node))
+                                .findFirst()));
     }
 
     private Optional<TestNode<R, M>> findLeader() {
@@ -203,8 +206,9 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
     /** Waits until this node knows the leader. Returns at once if it cannot reach a majority. */
     void awaitLeaderOf(TestNode<R, M> node) {
         if (reachesMajority(node)) {
-            TestNode<R, M> unused =
-                    await(node + " has not found the leader", () -> findLeader().filter(leader -> {
+            TestNode<R, M> unused = await(
+                    node + " has not found the leader",
+                    () -> findLeader().filter(leader -> {
                         NodeStatus status = node.status();
                         return status == null
                                 || !reach(leader, node)

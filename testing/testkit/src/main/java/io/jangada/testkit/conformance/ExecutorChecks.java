@@ -18,8 +18,9 @@ record ExecutorChecks(Executor executor) {
 
     List<ConformanceCheck> all() {
         return List.of(
-                new ConformanceCheck("a task never runs inside execute", scope -> submit(() -> true)
-                        .get()),
+                new ConformanceCheck(
+                        "a task never runs inside execute",
+                        scope -> submit(() -> true).get()),
                 new ConformanceCheck("five tasks can block at the same time", scope -> blocking()),
                 new ConformanceCheck("running tasks can submit further tasks", scope -> nested()),
                 new ConformanceCheck("each task runs exactly once", scope -> exactlyOnce()));

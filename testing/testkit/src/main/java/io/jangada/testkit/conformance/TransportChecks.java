@@ -59,8 +59,9 @@ record TransportChecks(TransportFixture fixture) {
             int count = SampleMessages.ofEachType(one.id, two.id, 11).size();
             for (int i = 0; i < count; i++) {
                 int sample = i;
-                one.deliver(FIRST, term -> SampleMessages.ofEachType(one.id, two.id, term)
-                        .get(sample));
+                one.deliver(
+                        FIRST,
+                        term -> SampleMessages.ofEachType(one.id, two.id, term).get(sample));
             }
             List<Entry> largest = List.of(Entry.command(1, 1, CheckScope.bytes(1, Limits.DEFAULT.maxCommandBytes())));
             one.deliver(FIRST, term -> new AppendRequest(one.id, two.id, term, 0, 0, largest, 0));

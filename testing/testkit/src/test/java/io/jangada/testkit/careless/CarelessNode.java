@@ -140,12 +140,11 @@ final class CarelessNode extends VirtualNode {
         run.trace(
                 id + " starts with '" + skipEntries + "'" + (fixed ? ", fixed" : "") + (sessions ? ", sessions" : ""));
         Path file = run.folder.resolve("export" + id);
-        CarelessMachine machine =
-                switch (run.kind) {
-                    case 0 -> new CarelessMachine(run, id, file, fixed);
-                    case 1 -> new CarelessMachine.Batching(run, id, file, fixed);
-                    default -> new CarelessMachine.Durable(run, id, file, fixed, store);
-                };
+        CarelessMachine machine = switch (run.kind) {
+            case 0 -> new CarelessMachine(run, id, file, fixed);
+            case 1 -> new CarelessMachine.Batching(run, id, file, fixed);
+            default -> new CarelessMachine.Durable(run, id, file, fixed, store);
+        };
         lines = machine.lines;
         boolean ahead = sessions && id.value() == 2 && run.makes(Mistake.MEMBER_CLOCK_AHEAD);
         try {

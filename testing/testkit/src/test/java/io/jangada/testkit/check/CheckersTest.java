@@ -43,8 +43,9 @@ class CheckersTest {
 
     private static void expectViolation(String promise, ThrowingCallable call) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(SafetyViolation.class, violation -> assertThat(violation.promise())
-                        .isEqualTo(promise));
+                .isInstanceOfSatisfying(
+                        SafetyViolation.class,
+                        violation -> assertThat(violation.promise()).isEqualTo(promise));
     }
 
     private static Entry entry(long index, long term) {

@@ -37,8 +37,9 @@ class GroupCheckersTest {
 
     private static void expectViolation(String promise, ThrowingCallable call) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(SafetyViolation.class, violation -> assertThat(violation.promise())
-                        .isEqualTo(promise));
+                .isInstanceOfSatisfying(
+                        SafetyViolation.class,
+                        violation -> assertThat(violation.promise()).isEqualTo(promise));
     }
 
     private static Membership membership(List<NodeId> voters, List<NodeId> learners, List<NodeId> outgoing) {

@@ -183,9 +183,11 @@ final class BrokenPartsTest {
                 .filter(each -> each.name().startsWith(checkPrefix))
                 .findFirst()
                 .orElseThrow();
-        return DynamicTest.dynamicTest(defect, () -> assertThatThrownBy(check::run)
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining(message));
+        return DynamicTest.dynamicTest(
+                defect,
+                () -> assertThatThrownBy(check::run)
+                        .isInstanceOf(AssertionError.class)
+                        .hasMessageContaining(message));
     }
 
     private static Replacement argument(int position, UnaryOperator<Object> change) {

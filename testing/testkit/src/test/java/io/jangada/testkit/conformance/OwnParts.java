@@ -79,8 +79,8 @@ final class OwnParts {
     }
 
     static <P> P replace(Class<P> port, P real, String name, Replacement replacement) {
-        return port.cast(
-                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
                     Callable<Object> original = () -> method.invoke(real, arguments);
                     try {
                         return method.getName().equals(name) ? replacement.call(arguments, original) : original.call();

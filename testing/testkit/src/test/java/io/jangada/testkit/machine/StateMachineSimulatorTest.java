@@ -144,7 +144,8 @@ final class StateMachineSimulatorTest {
 
     private static <R, M extends StateMachine<R>> String failureOf(Supplier<M> stateMachine) {
         AssertionError failure = catchThrowableOfType(
-                AssertionError.class, () -> StateMachineSimulator.of(stateMachine, StateMachineSimulatorTest::command)
+                AssertionError.class,
+                () -> StateMachineSimulator.of(stateMachine, StateMachineSimulatorTest::command)
                         .run());
         return String.valueOf(failure.getMessage());
     }

@@ -106,16 +106,15 @@ public record KnownBug(String name, String description, Map<String, String> note
         if (failure != null && DetectionRun.Failure.valueOf(failure) != DetectionRun.failureOf(seed)) {
             return null;
         }
-        FaultPlan plan =
-                switch (notes.getOrDefault("disks", "intact")) {
-                    case "intact", "one log", "erased", "careless" -> FaultPlan.of(seed);
-                    case "shared" -> FaultPlan.onHosts(seed);
-                    case "damaged" -> FaultPlan.decaying(seed);
-                    case "lost snapshots" -> LostSnapshotPlans.of(seed);
-                    default ->
-                        throw new IllegalArgumentException(name + " has the disks '" + note("disks")
-                                + "'; use careless, damaged, erased, shared, lost snapshots or one log");
-                };
+        FaultPlan plan = switch (notes.getOrDefault("disks", "intact")) {
+            case "intact", "one log", "erased", "careless" -> FaultPlan.of(seed);
+            case "shared" -> FaultPlan.onHosts(seed);
+            case "damaged" -> FaultPlan.decaying(seed);
+            case "lost snapshots" -> LostSnapshotPlans.of(seed);
+            default ->
+                throw new IllegalArgumentException(name + " has the disks '" + note("disks")
+                        + "'; use careless, damaged, erased, shared, lost snapshots or one log");
+        };
         String only = note("only");
         plan = only == null ? plan : withOnly(Fault.valueOf(only), plan);
         for (String need : notes.getOrDefault("needs", "").split(" ", -1)) {

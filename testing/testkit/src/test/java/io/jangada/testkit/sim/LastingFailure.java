@@ -110,19 +110,16 @@ enum LastingFailure {
 
     /** Returns the settings of the group. */
     Operations operations(SimRandom chance, long timeoutNanos) {
-        boolean incarnations =
-                switch (this) {
-                    case ERASED_MAJORITY, WIPED_MEMBER_ADDED_AGAIN, LOST_ADDITION, REMOVAL_OF_A_DISCONNECTED_LEADER ->
-                        true;
-                    case REPLACEMENT_OF_A_DEAD_MEMBER, SLOW_REPLACEMENT_OF_A_WITNESS -> chance.chance(0.5);
-                    default -> false;
-                };
-        int spares =
-                switch (this) {
-                    case REPLACEMENT_OF_A_DEAD_MEMBER, LOST_ADDITION -> 1;
-                    case SLOW_REPLACEMENT_OF_A_WITNESS -> 3;
-                    default -> 0;
-                };
+        boolean incarnations = switch (this) {
+            case ERASED_MAJORITY, WIPED_MEMBER_ADDED_AGAIN, LOST_ADDITION, REMOVAL_OF_A_DISCONNECTED_LEADER -> true;
+            case REPLACEMENT_OF_A_DEAD_MEMBER, SLOW_REPLACEMENT_OF_A_WITNESS -> chance.chance(0.5);
+            default -> false;
+        };
+        int spares = switch (this) {
+            case REPLACEMENT_OF_A_DEAD_MEMBER, LOST_ADDITION -> 1;
+            case SLOW_REPLACEMENT_OF_A_WITNESS -> 3;
+            default -> 0;
+        };
         int chunkBytes = 512;
         boolean slow = this == TWO_SLOW_TRANSFERS;
         long bytesPerSecond =

@@ -70,8 +70,9 @@ final class StateFailures {
         if (times == 0) {
             node.resume();
             long resumedNanos = group.world().scheduler().now();
-            group.await("node " + node.id() + " answers a command", () -> group.clients()
-                    .isServed(node, resumedNanos));
+            group.await(
+                    "node " + node.id() + " answers a command",
+                    () -> group.clients().isServed(node, resumedNanos));
             return;
         }
         group.isolate(node);
@@ -159,8 +160,9 @@ final class StateFailures {
         group.network().lose(message -> {
             boolean delayed = message.to().equals(node.id());
             if (delayed) {
-                group.world().scheduler().after(delayNanos, () -> group.network()
-                        .deliverCopy(message));
+                group.world()
+                        .scheduler()
+                        .after(delayNanos, () -> group.network().deliverCopy(message));
             }
             return delayed;
         });

@@ -17,9 +17,10 @@ final class NothingSuppressedTest {
     /** Decision 0001 has the reasons. */
     @Test
     void onlyTheListedRulesAreOff() {
-        assertThat(SourceTree.files(".xml").stream().flatMap(file -> SWITCH.matcher(SourceTree.read(file))
-                        .results()
-                        .map(found -> SourceTree.root().relativize(file) + ": " + found.group())))
+        assertThat(SourceTree.files(".xml").stream()
+                        .flatMap(file -> SWITCH.matcher(SourceTree.read(file))
+                                .results()
+                                .map(found -> SourceTree.root().relativize(file) + ": " + found.group())))
                 .containsOnly(
                         "pom.xml: -Xep:FutureReturnValueIgnored:OFF",
                         "pom.xml: -Xep:RedundantControlFlow:OFF",

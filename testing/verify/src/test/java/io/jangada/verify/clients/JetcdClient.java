@@ -50,8 +50,12 @@ final class JetcdClient implements TestedClient {
 
     @Override
     public void watch(String key) {
-        client.getWatchClient().watch(bytes(key), response -> response.getEvents()
-                .forEach(event -> watched.add(event.getKeyValue().getValue().toString())));
+        client.getWatchClient()
+                .watch(
+                        bytes(key),
+                        response -> response.getEvents()
+                                .forEach(event -> watched.add(
+                                        event.getKeyValue().getValue().toString())));
     }
 
     @Override

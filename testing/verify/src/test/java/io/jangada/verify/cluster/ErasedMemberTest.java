@@ -35,8 +35,11 @@ final class ErasedMemberTest {
         try (RealCluster cluster = RealCluster.start(3, folder);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Operator operator = new Operator(cluster, channels);
-            operator.await("all members are announced", 0, state -> state.getMembership().getMembersList().stream()
-                    .allMatch(member -> member.getClientUrlsCount() > 0));
+            operator.await(
+                    "all members are announced",
+                    0,
+                    state -> state.getMembership().getMembersList().stream()
+                            .allMatch(member -> member.getClientUrlsCount() > 0));
             operator.put(0, "key", "value");
             ServerNode erased = cluster.nodes().get(2);
             erased.kill9();

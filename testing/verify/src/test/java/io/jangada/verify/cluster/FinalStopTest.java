@@ -44,8 +44,11 @@ final class FinalStopTest {
         channels = new MemberChannels(cluster.endpoints());
         operator = new Operator(cluster, channels);
         third = cluster.nodes().get(2);
-        operator.await("all members are announced", 2, state -> state.getMembership().getMembersList().stream()
-                .allMatch(member -> member.getClientUrlsCount() > 0));
+        operator.await(
+                "all members are announced",
+                2,
+                state -> state.getMembership().getMembersList().stream()
+                        .allMatch(member -> member.getClientUrlsCount() > 0));
         operator.put(0, "key", "value");
     }
 

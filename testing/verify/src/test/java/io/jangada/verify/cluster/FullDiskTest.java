@@ -123,8 +123,9 @@ final class FullDiskTest {
                 .containsEntry(level("ample"), 0.0)
                 .hasEntrySatisfying(
                         "jangada_disk_reserve_bytes", bytes -> assertThat(bytes).isGreaterThanOrEqualTo(RESERVE))
-                .hasEntrySatisfying("jangada_disk_usable_bytes", bytes -> assertThat(bytes)
-                        .isBetween(1.0, (double) DISK_MEGABYTES * MEGABYTE));
+                .hasEntrySatisfying(
+                        "jangada_disk_usable_bytes",
+                        bytes -> assertThat(bytes).isBetween(1.0, (double) DISK_MEGABYTES * MEGABYTE));
     }
 
     private static String level(String name) {

@@ -96,13 +96,12 @@ final class GrpcTarget extends ClientPortTarget {
                 continue;
             }
             byte[] content = Arrays.copyOfRange(bytes, 2, bytes.length);
-            byte[] payload =
-                    switch (kind) {
-                        case HEADER_LINES -> headerBlock(content);
-                        case MESSAGE -> message(0, content);
-                        case COMPRESSED_MESSAGE -> message(1, compressed(content));
-                        default -> content;
-                    };
+            byte[] payload = switch (kind) {
+                case HEADER_LINES -> headerBlock(content);
+                case MESSAGE -> message(0, content);
+                case COMPRESSED_MESSAGE -> message(1, compressed(content));
+                default -> content;
+            };
             int type =
                     kind < HEADER_LINES ? kind : kind == HEADER_LINES ? Http2FrameTypes.HEADERS : Http2FrameTypes.DATA;
             out.writeMedium(payload.length)

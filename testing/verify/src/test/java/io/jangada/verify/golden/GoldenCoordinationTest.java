@@ -163,11 +163,14 @@ final class GoldenCoordinationTest extends GoldenKvAnswers {
         resign(leader);
         assertRefused(
                 Status.Code.UNKNOWN, "election: no leader", () -> elections().leader(election()));
-        assertRefused(Status.Code.UNKNOWN, "election: not leader", () -> elections()
-                .proclaim(ProclaimRequest.newBuilder()
-                        .setLeader(leader)
-                        .setValue(utf8("three"))
-                        .build()));
+        assertRefused(
+                Status.Code.UNKNOWN,
+                "election: not leader",
+                () -> elections()
+                        .proclaim(ProclaimRequest.newBuilder()
+                                .setLeader(leader)
+                                .setValue(utf8("three"))
+                                .build()));
     }
 
     @Test

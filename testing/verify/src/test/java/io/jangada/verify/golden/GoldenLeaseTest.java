@@ -90,8 +90,10 @@ final class GoldenLeaseTest extends GoldenKvAnswers {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(60).build();
         assertThat(leases().leaseGrant(request).getID()).isEqualTo(id);
-        assertRefused(Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists", () -> leases().leaseGrant(
-                        request));
+        assertRefused(
+                Status.Code.FAILED_PRECONDITION,
+                "etcdserver: lease already exists",
+                () -> leases().leaseGrant(request));
     }
 
     @Test
@@ -103,10 +105,16 @@ final class GoldenLeaseTest extends GoldenKvAnswers {
 
     @Test
     void unknownLeases() throws InterruptedException {
-        assertRefused(Status.Code.NOT_FOUND, LEASE_NOT_FOUND, () -> leases().leaseRevoke(
-                        LeaseRevokeRequest.newBuilder().setID(NO_SUCH_LEASE).build()));
-        assertRefused(Status.Code.NOT_FOUND, LEASE_NOT_FOUND, () -> kv().put(
-                        putting("a", "1").setLease(NO_SUCH_LEASE).build()));
+        assertRefused(
+                Status.Code.NOT_FOUND,
+                LEASE_NOT_FOUND,
+                () -> leases().leaseRevoke(LeaseRevokeRequest.newBuilder()
+                        .setID(NO_SUCH_LEASE)
+                        .build()));
+        assertRefused(
+                Status.Code.NOT_FOUND,
+                LEASE_NOT_FOUND,
+                () -> kv().put(putting("a", "1").setLease(NO_SUCH_LEASE).build()));
         assertThat(timeToLive(NO_SUCH_LEASE).getTTL()).isEqualTo(-1);
         LeaseKeepAliveResponse renewal = renew(NO_SUCH_LEASE);
         assertThat(renewal.getID()).isEqualTo(NO_SUCH_LEASE);

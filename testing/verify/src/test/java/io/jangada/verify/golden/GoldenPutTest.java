@@ -102,37 +102,55 @@ final class GoldenPutTest extends GoldenKvAnswers {
     @Test
     void anIgnoredFieldMustBeEmpty() {
         put("a", "1");
-        assertRefused(Status.Code.INVALID_ARGUMENT, "etcdserver: value is provided", () -> kv().put(
-                        putting("a", "2").setIgnoreValue(true).build()));
-        assertRefused(Status.Code.INVALID_ARGUMENT, "etcdserver: lease is provided", () -> kv().put(
-                        putting("a", "2").setIgnoreLease(true).setLease(7).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                "etcdserver: value is provided",
+                () -> kv().put(putting("a", "2").setIgnoreValue(true).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                "etcdserver: lease is provided",
+                () -> kv().put(putting("a", "2")
+                        .setIgnoreLease(true)
+                        .setLease(7)
+                        .build()));
     }
 
     @Test
     void ignoredFieldsNeedAnExistingKey() {
-        assertRefused(Status.Code.INVALID_ARGUMENT, KEY_NOT_FOUND, () -> kv().put(PutRequest.newBuilder()
-                .setKey(key("absent"))
-                .setIgnoreValue(true)
-                .build()));
-        assertRefused(Status.Code.INVALID_ARGUMENT, KEY_NOT_FOUND, () -> kv().put(
-                        putting("absent", "1").setIgnoreLease(true).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                KEY_NOT_FOUND,
+                () -> kv().put(PutRequest.newBuilder()
+                        .setKey(key("absent"))
+                        .setIgnoreValue(true)
+                        .build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                KEY_NOT_FOUND,
+                () -> kv().put(putting("absent", "1").setIgnoreLease(true).build()));
         put("gone", "1");
         delete(deleting("gone"));
-        assertRefused(Status.Code.INVALID_ARGUMENT, KEY_NOT_FOUND, () -> kv().put(
-                        putting("gone", "1").setIgnoreLease(true).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                KEY_NOT_FOUND,
+                () -> kv().put(putting("gone", "1").setIgnoreLease(true).build()));
     }
 
     @Test
     void aPutNeedsAKey() {
         assertRefused(Status.Code.INVALID_ARGUMENT, EMPTY_KEY, () -> kv().put(PutRequest.getDefaultInstance()));
-        assertRefused(Status.Code.INVALID_ARGUMENT, EMPTY_KEY, () -> kv().put(
-                        PutRequest.newBuilder().setValue(utf8("v")).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                EMPTY_KEY,
+                () -> kv().put(PutRequest.newBuilder().setValue(utf8("v")).build()));
     }
 
     @Test
     void anUnknownLeaseIsNotFound() {
-        assertRefused(Status.Code.NOT_FOUND, LEASE_NOT_FOUND, () -> kv().put(
-                        putting("a", "1").setLease(NO_SUCH_LEASE).build()));
+        assertRefused(
+                Status.Code.NOT_FOUND,
+                LEASE_NOT_FOUND,
+                () -> kv().put(putting("a", "1").setLease(NO_SUCH_LEASE).build()));
         assertThat(exists("a")).isFalse();
     }
 
@@ -223,7 +241,9 @@ final class GoldenPutTest extends GoldenKvAnswers {
 
     @Test
     void aDeleteNeedsAKey() {
-        assertRefused(Status.Code.INVALID_ARGUMENT, EMPTY_KEY, () -> kv().deleteRange(
-                        DeleteRangeRequest.getDefaultInstance()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                EMPTY_KEY,
+                () -> kv().deleteRange(DeleteRangeRequest.getDefaultInstance()));
     }
 }

@@ -297,8 +297,10 @@ final class GoldenRangeTest extends GoldenKvAnswers {
     @Test
     void aRangeNeedsAKey() {
         assertRefused(Status.Code.INVALID_ARGUMENT, EMPTY_KEY, () -> kv().range(RangeRequest.getDefaultInstance()));
-        assertRefused(Status.Code.INVALID_ARGUMENT, EMPTY_KEY, () -> kv().range(
-                        RangeRequest.newBuilder().setRangeEnd(key("z")).build()));
+        assertRefused(
+                Status.Code.INVALID_ARGUMENT,
+                EMPTY_KEY,
+                () -> kv().range(RangeRequest.newBuilder().setRangeEnd(key("z")).build()));
     }
 
     @Test

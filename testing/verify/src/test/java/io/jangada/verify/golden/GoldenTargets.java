@@ -50,15 +50,13 @@ final class GoldenTargets implements AutoCloseable {
     /** Starts a target with an empty store, which the caller must close. */
     static GrpcMembers fresh(Target target) {
         Path folder = temporaryFolder(target);
-        KvTarget started =
-                switch (target) {
-                    case ETCD ->
-                        EtcdProcess.start(
-                                EtcdProcess.program()
-                                        .orElseGet(() -> abort("etcd is not installed (package etcd-server)")),
-                                folder);
-                    case JANGADA -> EmbeddedTarget.start(folder);
-                };
+        KvTarget started = switch (target) {
+            case ETCD ->
+                EtcdProcess.start(
+                        EtcdProcess.program().orElseGet(() -> abort("etcd is not installed (package etcd-server)")),
+                        folder);
+            case JANGADA -> EmbeddedTarget.start(folder);
+        };
         return new GrpcMembers(started, folder);
     }
 

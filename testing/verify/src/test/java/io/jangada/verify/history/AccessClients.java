@@ -254,14 +254,19 @@ final class AccessClients extends ServiceClient {
             WatchRequest create = WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key()))
                     .build();
-            call(member, credentials, WatchGrpc.getWatchMethod(), create, reply -> reply.messages().stream()
-                    .findFirst()
-                    .ifPresent(created -> judge(
-                            "watch",
-                            created.getCanceled()
-                                    ? Status.CANCELLED.withDescription(created.getCancelReason())
-                                    : Status.OK,
-                            true)));
+            call(
+                    member,
+                    credentials,
+                    WatchGrpc.getWatchMethod(),
+                    create,
+                    reply -> reply.messages().stream()
+                            .findFirst()
+                            .ifPresent(created -> judge(
+                                    "watch",
+                                    created.getCanceled()
+                                            ? Status.CANCELLED.withDescription(created.getCancelReason())
+                                            : Status.OK,
+                                    true)));
         }
 
         /** Asks for the addresses of the members without a user. A member that catches up answers without them. */

@@ -41,10 +41,12 @@ final class OperatorClient extends ServiceClient {
                 HealthGrpc.getWatchMethod())) {
             addWithEmptyRequest(method);
         }
-        add(LeaseGrpc.getLeaseTimeToLiveMethod(), () -> LeaseTimeToLiveRequest.newBuilder()
-                .setID(chance.between(1, 9))
-                .setKeys(true)
-                .build());
+        add(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                () -> LeaseTimeToLiveRequest.newBuilder()
+                        .setID(chance.between(1, 9))
+                        .setKeys(true)
+                        .build());
         add(
                 AuthGrpc.getUserGetMethod(),
                 () -> AuthUserGetRequest.newBuilder().setName("app").build());
@@ -63,10 +65,12 @@ final class OperatorClient extends ServiceClient {
             add(
                     ClusterGrpc.getMemberPromoteMethod(),
                     () -> MemberPromoteRequest.newBuilder().setID(member()).build());
-            add(AdminGrpc.getChangeMethod(), () -> ChangeRequest.newBuilder()
-                    .setKind(chance.pick(List.of(ChangeRequest.Kind.PROMOTE, ChangeRequest.Kind.DEMOTE)))
-                    .setId(member())
-                    .build());
+            add(
+                    AdminGrpc.getChangeMethod(),
+                    () -> ChangeRequest.newBuilder()
+                            .setKind(chance.pick(List.of(ChangeRequest.Kind.PROMOTE, ChangeRequest.Kind.DEMOTE)))
+                            .setId(member())
+                            .build());
         }
     }
 

@@ -105,10 +105,12 @@ public final class TallyHost {
         GroupId group = new GroupId(numbers.isEmpty() ? 0 : numbers.get(0));
         return switch (words[0]) {
             case "create" ->
-                add(group, builder -> numbers.stream()
-                        .skip(1)
-                        .filter(member -> member != self)
-                        .forEach(member -> builder.peer(member, address(member))));
+                add(
+                        group,
+                        builder -> numbers.stream()
+                                .skip(1)
+                                .filter(member -> member != self)
+                                .forEach(member -> builder.peer(member, address(member))));
             case "join" -> add(group, Jangada::join);
             case "replace" -> replace(group, numbers.get(1), numbers.get(2));
             case "remove" -> remove(group);
@@ -137,8 +139,11 @@ public final class TallyHost {
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(20));
         members.accept(builder);
         tallies.put(group, tally);
-        server.serve(group, builder.start(), ResultCodec.TEXT, query -> tally.counts()
-                .getBytes(UTF_8));
+        server.serve(
+                group,
+                builder.start(),
+                ResultCodec.TEXT,
+                query -> tally.counts().getBytes(UTF_8));
     }
 
     /** Replaces a voter, unless an earlier order with an unknown outcome has done so. */

@@ -296,8 +296,9 @@ final class SecretTest {
                 () -> AdminServer.forNode(node).start(all),
                 RemoteClient.builder(List.of("0.0.0.0:" + FreePorts.next()), ResultCodec.TEXT)::start,
                 Coordination.builder().alone().serveClients(all)::start);
-        assertThat(starts).allSatisfy(start -> assertThatThrownBy(start::call)
-                .hasMessageContainingAll(".secret(Path.of(", ".acceptPlainText()", "insecure()"));
+        assertThat(starts)
+                .allSatisfy(start -> assertThatThrownBy(start::call)
+                        .hasMessageContainingAll(".secret(Path.of(", ".acceptPlainText()", "insecure()"));
         GroupAdmin admin = GroupAdmin.of(List.of("0.0.0.0:" + FreePorts.next()));
         assertThatThrownBy(() -> admin.hosts(e -> {})).hasMessageContainingAll("secret admin", "--secret");
     }
@@ -313,9 +314,10 @@ final class SecretTest {
                         .transport(config -> TcpTransport.start(config.withProtection(Protection.NONE)))::start,
                 client().secret(secret).insecure()::start,
                 Coordination.builder().alone().secret(secret)::start);
-        assertThat(starts).allSatisfy(start -> assertThatThrownBy(start::call)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageFindingMatch("[Rr]emove"));
+        assertThat(starts)
+                .allSatisfy(start -> assertThatThrownBy(start::call)
+                        .isInstanceOf(IllegalStateException.class)
+                        .hasMessageFindingMatch("[Rr]emove"));
     }
 
     @Test

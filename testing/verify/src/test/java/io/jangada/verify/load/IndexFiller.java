@@ -54,32 +54,31 @@ record IndexFiller(MemberChannels channels, List<Integer> members, List<Shape> s
     private void write(Shape shape, int member) {
         KVGrpc.KVBlockingStub kv = channels.kv(member, LIMIT).withMaxInboundMessageSize(Integer.MAX_VALUE);
         ByteString prefix = key(4);
-        Object unused =
-                switch (shape) {
-                    case SHORT_KEYS -> kv.txn(puts(prefix, 0));
-                    case LONG_KEYS -> kv.put(put(key((int) Math.pow(LARGEST_BYTES, 0.5 + random.nextDouble() / 2)), 0));
-                    case VERSIONS -> kv.txn(puts(ByteString.copyFromUtf8("k"), 0));
-                    case DELETIONS -> {
-                        long revision = kv.txn(puts(prefix, 0)).getHeader().getRevision();
-                        yield revision
-                                + kv.deleteRange(DeleteRangeRequest.newBuilder()
-                                                .setKey(prefix)
-                                                .setRangeEnd(prefix.concat(ByteString.copyFrom(new byte[] {-1})))
-                                                .build())
-                                        .getDeleted();
-                    }
-                    case LEASES -> kv.txn(puts(prefix, grant(member)));
-                    case LARGE_VALUES ->
-                        kv.put(put(prefix, 0).toBuilder()
-                                .setValue(key(random.nextInt(LARGEST_BYTES)))
-                                .build());
-                    case LISTS ->
-                        kv.range(RangeRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("k"))
-                                .setRangeEnd(ByteString.copyFromUtf8("l"))
-                                .setKeysOnly(true)
-                                .build());
-                };
+        Object unused = switch (shape) {
+            case SHORT_KEYS -> kv.txn(puts(prefix, 0));
+            case LONG_KEYS -> kv.put(put(key((int) Math.pow(LARGEST_BYTES, 0.5 + random.nextDouble() / 2)), 0));
+            case VERSIONS -> kv.txn(puts(ByteString.copyFromUtf8("k"), 0));
+            case DELETIONS -> {
+                long revision = kv.txn(puts(prefix, 0)).getHeader().getRevision();
+                yield revision
+                        + kv.deleteRange(DeleteRangeRequest.newBuilder()
+                                        .setKey(prefix)
+                                        .setRangeEnd(prefix.concat(ByteString.copyFrom(new byte[] {-1})))
+                                        .build())
+                                .getDeleted();
+            }
+            case LEASES -> kv.txn(puts(prefix, grant(member)));
+            case LARGE_VALUES ->
+                kv.put(put(prefix, 0).toBuilder()
+                        .setValue(key(random.nextInt(LARGEST_BYTES)))
+                        .build());
+            case LISTS ->
+                kv.range(RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k"))
+                        .setRangeEnd(ByteString.copyFromUtf8("l"))
+                        .setKeysOnly(true)
+                        .build());
+        };
     }
 
     private long grant(int member) {

@@ -155,8 +155,10 @@ final class LeastMemoryTest {
                 .toArray(CompletableFuture<?>[]::new));
         await("a full index", full::isDone);
         full.join();
-        await("the alarm", () -> channels.status(members.get(0), CALL_LIMIT).getErrorsList().stream()
-                .anyMatch(error -> error.contains("NOSPACE") && error.contains("jangada del")));
+        await(
+                "the alarm",
+                () -> channels.status(members.get(0), CALL_LIMIT).getErrorsList().stream()
+                        .anyMatch(error -> error.contains("NOSPACE") && error.contains("jangada del")));
     }
 
     /** Deletes all keys or half of them. */
@@ -165,9 +167,11 @@ final class LeastMemoryTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFrom(random.nextInt(4) > 0 ? new byte[] {'l'} : new byte[] {'k', -128}))
                 .build();
-        await("the deletion", () -> channels.kv(members.get(0), CALL_LIMIT)
-                .deleteRange(deletion)
-                .hasHeader());
+        await(
+                "the deletion",
+                () -> channels.kv(members.get(0), CALL_LIMIT)
+                        .deleteRange(deletion)
+                        .hasHeader());
         awaitHealth(members);
     }
 

@@ -87,8 +87,9 @@ final class ManualMachines implements AutoCloseable {
                 .replaceAll(address -> address.group(1) == null
                         ? "127.0.0.1"
                         : "127.0.0.1:"
-                                + ports.computeIfAbsent(address.group(), any -> FreePorts.take(1)
-                                        .get(0)));
+                                + ports.computeIfAbsent(
+                                        address.group(),
+                                        any -> FreePorts.take(1).get(0)));
         return FILE.matcher(text.replace("jangada certs", "jangada\tcerts"))
                 .replaceAll(file -> Matcher.quoteReplacement(folder + "/" + file.group()))
                 .replace("/var/lib/jangada", dataOf(machine).toString())

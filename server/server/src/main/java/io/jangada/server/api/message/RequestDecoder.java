@@ -113,33 +113,28 @@ public final class RequestDecoder {
     }
 
     private static Compare compare(io.jangada.etcd.rpc.Compare compare) {
-        Compare.Target target =
-                switch (compare.getTarget()) {
-                    case VERSION -> Compare.Target.VERSION;
-                    case CREATE -> Compare.Target.CREATE;
-                    case MOD -> Compare.Target.MOD;
-                    case VALUE -> Compare.Target.VALUE;
-                    case LEASE -> Compare.Target.LEASE;
-                    case UNRECOGNIZED ->
-                        throw new UnknownEnumValueException("compare target", compare.getTargetValue());
-                };
-        Compare.Result result =
-                switch (compare.getResult()) {
-                    case EQUAL -> Compare.Result.EQUAL;
-                    case GREATER -> Compare.Result.GREATER;
-                    case LESS -> Compare.Result.LESS;
-                    case NOT_EQUAL -> Compare.Result.NOT_EQUAL;
-                    case UNRECOGNIZED ->
-                        throw new UnknownEnumValueException("compare result", compare.getResultValue());
-                };
-        long number =
-                switch (target) {
-                    case VERSION -> compare.getVersion();
-                    case CREATE -> compare.getCreateRevision();
-                    case MOD -> compare.getModRevision();
-                    case LEASE -> compare.getLease();
-                    case VALUE -> 0;
-                };
+        Compare.Target target = switch (compare.getTarget()) {
+            case VERSION -> Compare.Target.VERSION;
+            case CREATE -> Compare.Target.CREATE;
+            case MOD -> Compare.Target.MOD;
+            case VALUE -> Compare.Target.VALUE;
+            case LEASE -> Compare.Target.LEASE;
+            case UNRECOGNIZED -> throw new UnknownEnumValueException("compare target", compare.getTargetValue());
+        };
+        Compare.Result result = switch (compare.getResult()) {
+            case EQUAL -> Compare.Result.EQUAL;
+            case GREATER -> Compare.Result.GREATER;
+            case LESS -> Compare.Result.LESS;
+            case NOT_EQUAL -> Compare.Result.NOT_EQUAL;
+            case UNRECOGNIZED -> throw new UnknownEnumValueException("compare result", compare.getResultValue());
+        };
+        long number = switch (target) {
+            case VERSION -> compare.getVersion();
+            case CREATE -> compare.getCreateRevision();
+            case MOD -> compare.getModRevision();
+            case LEASE -> compare.getLease();
+            case VALUE -> 0;
+        };
         requireOnlyTarget(compare, target, number);
         return new Compare(
                 result,

@@ -61,8 +61,10 @@ final class ReplicaMoves {
     private void changeAddress(FurtherGroup group, NodeId node, Membership membership) {
         boolean mistypes = membership.infoOf(node).address().equals(SimHost.addressOf(node));
         MemberInfo info = MemberInfo.at((mistypes ? "typo" + chance.below(2) + "-" : "") + SimHost.addressOf(node));
-        request(group, new MembershipStep.Describe(node, info), () -> world.stats()
-                .host(HostEvent.ADDRESS_MISTYPED, mistypes ? 1 : 0));
+        request(
+                group,
+                new MembershipStep.Describe(node, info),
+                () -> world.stats().host(HostEvent.ADDRESS_MISTYPED, mistypes ? 1 : 0));
     }
 
     private boolean isFree(FurtherGroup group, SimHost host) {

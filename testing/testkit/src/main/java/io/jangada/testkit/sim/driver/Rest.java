@@ -60,8 +60,9 @@ final class Rest implements Ending.Phase {
         reason = reason.isEmpty() ? unknownRemoval() : reason;
         reason = reason.isEmpty() ? load.get() : reason;
         if (reason.isEmpty()) {
-            fullMembers().forEach(node -> world.checks()
-                    .ended(node.id(), node.stateMachine().serials()));
+            fullMembers()
+                    .forEach(node ->
+                            world.checks().ended(node.id(), node.stateMachine().serials()));
         }
         return reason;
     }

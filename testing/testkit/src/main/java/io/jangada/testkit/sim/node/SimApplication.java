@@ -65,8 +65,10 @@ public final class SimApplication {
         this.pipelines = new PipeliningClients(world, proposals, serials);
         this.sessions = new SimSessions(world, proposals, this::anyProcess);
         this.maintenance = new SimMaintenance(world);
-        this.clocks = new ClockErrors(world, () -> nodes.stream()
-                .anyMatch(node -> node.knownMembership().voters().size() == 1));
+        this.clocks = new ClockErrors(
+                world,
+                () -> nodes.stream()
+                        .anyMatch(node -> node.knownMembership().voters().size() == 1));
         FaultPlan plan = world.plan();
         addTurns(plan.has(Activity.SINGLE_COMMANDS), 4, proposals::proposeOne);
         addTurns(plan.has(Activity.PIPELINES), 12, pipelines::start);
@@ -317,15 +319,17 @@ public final class SimApplication {
         boolean led = node.leads();
         CompletableFuture<Void> prepared = process.prepareClose();
         process.expectEnd("prepareClose", prepared, null);
-        process.then(prepared, (nothing, failure) -> world.scheduler().after(1, () -> {
-            if (!stopped && process.isAlive()) {
-                NodeId next = process.node().status().raft().leader();
-                if (led && !next.isNone() && !next.equals(node.id())) {
-                    world.stats().deed(Deed.TRANSFER_BEFORE_CLOSE);
-                }
-                closeAndRestart(process);
-            }
-        }));
+        process.then(
+                prepared,
+                (nothing, failure) -> world.scheduler().after(1, () -> {
+                    if (!stopped && process.isAlive()) {
+                        NodeId next = process.node().status().raft().leader();
+                        if (led && !next.isNone() && !next.equals(node.id())) {
+                            world.stats().deed(Deed.TRANSFER_BEFORE_CLOSE);
+                        }
+                        closeAndRestart(process);
+                    }
+                }));
     }
 
     private void closeAndRestart(ObservedProcess process) {
