@@ -41,10 +41,6 @@
     <module name="TypeName">
       <property name="format" value="^[A-Z][A-Za-z0-9]*(?&lt;!Manager|Util|Utils|Helper|Impl)$"/>
     </module>
-    <module name="JavadocStyle">
-      <property name="checkFirstSentence" value="false"/>
-      <property name="checkHtml" value="false"/>
-    </module>
     <module name="RegexpSinglelineJava">
       <property name="format" value="@Suppress\w*Warnings|CHECKSTYLE|NOSONAR|(spotless|@formatter):off|@Disabled|@NullUnmarked|castToNonNull"/>
       <property name="message" value="Do not suppress a check. Repair the cause."/>
