@@ -262,8 +262,15 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** Durably gives the file its final name, and then deletes old snapshots. */
-    private StoredSnapshot publish(String staged, StoredSnapshot snapshot) throws IOException {
+    /**
+     * Durably gives the file its final name, and then deletes old snapshots. If a node takes and receives the same
+     * snapshot, the first file stays: the files have one name but different headers, and a reader may know the first.
+     */
+    private synchronized StoredSnapshot publish(String staged, StoredSnapshot snapshot) throws IOException {
+        if (catalog.contains(snapshot.meta())) {
+            disk.delete(staged);
+            return snapshot;
+        }
         disk.rename(staged, snapshot.name());
         try {
             disk.sync();

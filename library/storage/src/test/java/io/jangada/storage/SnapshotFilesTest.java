@@ -102,6 +102,32 @@ class SnapshotFilesTest {
         assertThat(snapshots.take(5, 3, MEMBERS, new Failing())).isEqualTo(meta);
     }
 
+    /** A reader that has found the first file would otherwise open the second, whose checksums differ. */
+    @Test
+    void aSnapshotDoesNotReplaceTheSameOneThatHasArrivedMeanwhile() throws IOException {
+        byte[] content = bytes(3_000);
+        SnapshotMeta meta = foreign(90, content);
+        Path file = folder.resolve(FileNames.snapshot(meta));
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+        SnapshotMeta taken = snapshots.take(meta.index(), meta.term(), meta.membership(), new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                stage(meta, content, 0, content.length);
+                Files.copy(file, received);
+                out.write(content);
+            }
+
+            @Override
+            public void close() {}
+        });
+
+        assertThat(taken).isEqualTo(meta);
+        assertThat(Files.readAllBytes(file)).isEqualTo(received.toByteArray());
+        assertThat(folder.resolve(FileNames.SNAPSHOT_STAGED)).doesNotExist();
+        assertThat(readInPieces(meta, 999)).isEqualTo(content);
+    }
+
     @Test
     void theNewestSnapshotsAndThoseInUseAreKept() throws IOException {
         SnapshotMeta first = snapshots.take(10, 1, MEMBERS, state(bytes(5_000)));
