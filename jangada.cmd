@@ -1,5 +1,5 @@
 @echo off
-rem Runs Jangada from this source tree on Windows: '.\jangada dev'. Needs a JDK 17 or newer and Maven.
+rem Runs Jangada from this source tree on Windows: '.\jangada dev'. Needs a JDK 25 or newer and Maven.
 rem Builds on first use only. After a change of the sources, run 'mvn package -Dmaven.test.skip'.
 rem
 rem   JANGADA_MVN   the Maven command; default: mvn

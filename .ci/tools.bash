@@ -7,23 +7,12 @@ as_root() {
     if [ "$(id -u)" -eq 0 ]; then "$@"; elif command -v sudo > /dev/null; then sudo "$@"; else return 1; fi
 }
 
-# Prints the major version and the home of each installed JDK, the oldest first.
-jdks() {
-    local home
-    for home in /usr/lib/jvm/*; do
-        [ ! -x "$home/bin/javac" ] || echo "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release") $home"
-    done | sort -n
-}
-
-jdk_17() { jdks | awk '$1 == 17 && !found { found = 1; print $2 }'; }
-
 # Installs each Debian package whose command is missing. The arguments have the form COMMAND=PACKAGE.
 install_debian() {
     local pair package missing=()
     for pair; do
         package=${pair#*=}
         case $package in
-            openjdk-*) [ -n "$(jdk_17)" ] ;;
             python3-*) /usr/bin/python3 -c "import ${pair%=*}" 2> /dev/null ;;
             *) command -v "${pair%=*}" > /dev/null ;;
         esac || missing+=("$package")
@@ -50,14 +39,11 @@ install_conda() {
 }
 
 install_test_tools() {
-    install_debian javac=openjdk-17-jdk-headless mvn=maven openssl=openssl etcd=etcd-server etcdctl=etcd-client \
+    install_debian openssl=openssl etcd=etcd-server etcdctl=etcd-client \
         ip=iproute2 strace=strace etcd3=python3-etcd3 etcd3gw=python3-etcd3gw age=age zstd=zstd
     install_conda minio minio-server 2025.01.20.14.49.07
     install_conda rclone rclone 1.73.3
-    JAVA_HOME=$(jdk_17)
-    [ -n "$JAVA_HOME" ] || { echo "There is no JDK 17 under /usr/lib/jvm. Install openjdk-17-jdk-headless."; exit 1; }
-    export JAVA_HOME
-    mvn -version
+    mvn -version || { echo "Cannot run Maven. Install JDK 25 and Maven 3.10."; exit 1; }
 }
 
 log=$(mktemp)

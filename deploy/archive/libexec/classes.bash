@@ -3,22 +3,14 @@
 
 # Sets 'archive', and the 'archive_options' with which a server uses it. It is valid for one Java and one build.
 find_archive() {
-  if ((java_version >= 25)); then
-    # An ahead-of-time cache also has linked classes and profiles. It stays valid if the whole installation moves.
-    archive=$(cksum <<<"$java_release")
-    archive=${server_jar%/*}/classes-${archive%% *}.aot
-    write_archive=-XX:AOTCacheOutput read_archive=-XX:AOTCache require_archive=-XX:AOTMode=on
-  else
-    archive=$(printf '%s\n' "$server_jar" "$java_release" | cksum)
-    archive=${server_jar%/*}/classes-${archive%% *}.jsa
-    write_archive=-XX:ArchiveClassesAtExit read_archive=-XX:SharedArchiveFile require_archive=-Xshare:on
-  fi
+  # An ahead-of-time cache has linked classes and profiles. It stays valid if the whole installation moves.
+  archive=$(cksum <<<"$java_release")
+  archive=${server_jar%/*}/classes-${archive%% *}.aot
   archive_options=()
   # Java rejects an ahead-of-time cache together with another choice of the user.
   if has_archive && ! [[ $chosen =~ -Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded) ]]; then
     # If the archive does not fit, for example because of other options, Java starts without it and without a warning.
-    archive_options=("$read_archive=$archive" '-Xlog:cds*=off' "-Djangada.rocksdb.folder=$archive.lib")
-    ((java_version < 25)) || archive_options+=('-Xlog:aot*=off')
+    archive_options=("-XX:AOTCache=$archive" '-Xlog:cds*=off' '-Xlog:aot*=off' "-Djangada.rocksdb.folder=$archive.lib")
   fi
 }
 
@@ -30,7 +22,7 @@ has_archive() {
 
 # Returns whether a server can start from this archive.
 archive_fits() {
-  [ -s "$1" ] && "$java" ${options[@]+"${options[@]}"} -Xmx512m -XX:+UseG1GC "$require_archive" "$read_archive=$1" \
+  [ -s "$1" ] && "$java" ${options[@]+"${options[@]}"} -Xmx512m -XX:+UseG1GC -XX:AOTMode=on "-XX:AOTCache=$1" \
     -cp "$server_jar" io.jangada.server.command.ServerMain --version >/dev/null 2>&1
 }
 
@@ -41,13 +33,13 @@ make_archive() {
   if (
     cd "$work"
     mkdir lib
-    # Only the optimizing compiler causes profiles, and only an ahead-of-time cache stores them.
-    if ((java_version >= 25)); then tune_compiler; else options+=(-XX:TieredStopAtLevel=1); fi
+    # Only the optimizing compiler causes profiles.
+    tune_compiler
     # Useful profiles need a long run, which would delay each build of the source tree.
-    ((java_version < 25)) || [[ $server_jar != */java/jangada-server.jar ]] || options+=(-Djangada.training.updates=200)
+    [[ $server_jar != */java/jangada-server.jar ]] || options+=(-Djangada.training.updates=200)
     # Cached machine code crashes Java on a processor that lacks an instruction of this one. Images and archives move.
-    ((java_version < 25)) || options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-    "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -Djangada.rocksdb.folder=lib \
+    options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
+    "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC -XX:AOTCacheOutput=new -Djangada.rocksdb.folder=lib \
       -cp "$server_jar" io.jangada.server.command.TrainingRun data
   ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
     wc -c <"$work/new" >"$work/size"

@@ -14,18 +14,17 @@ find_java() {
   elif [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
     java=$JAVA_HOME/bin/java
   else
-    java=$(command -v java) || fail "Cannot find Java. Install Java 17 or newer, or set JAVA_HOME."
+    java=$(command -v java) || fail "Cannot find Java. Install Java 25 or newer, or set JAVA_HOME."
   fi
   home=$(cd -P "$(dirname "$(readlink -f "$java" 2>/dev/null || printf '%s' "$java")")/.." && pwd)
   # The file 'release' saves a start of Java. It is missing if 'java' only starts the real program, as on macOS.
   java_release=$(cat "$home/release" 2>/dev/null || "$java" -version 2>&1) || fail "Cannot run $java: $java_release"
   [[ $java_release =~ (JAVA_VERSION=|version\ )\"([0-9]+) ]] && java_version=${BASH_REMATCH[2]} || java_version=0
-  [ "$java_version" -ge 17 ] ||
-    fail "$java is Java $java_version, but Jangada needs 17 or newer. Set JAVA_HOME to such a Java."
-  options=()
-  [ "$java_version" -lt 22 ] || options+=(--enable-native-access=ALL-UNNAMED)
+  [ "$java_version" -ge 25 ] ||
+    fail "$java is Java $java_version, but Jangada needs 25 or newer. Set JAVA_HOME to such a Java."
+  options=(--enable-native-access=ALL-UNNAMED)
   read_user_options
-  [ "$java_version" -lt 24 ] || add_defaults --sun-misc-unsafe-memory-access=allow
+  add_defaults --sun-misc-unsafe-memory-access=allow
 }
 
 # Without a locale, as in most containers, Java uses ASCII and would damage arguments, paths and output.

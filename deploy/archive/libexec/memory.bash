@@ -79,14 +79,6 @@ divide_memory() {
   heap=$((maximum > 0 ? maximum : heap))
 }
 
-# Returns whether Java can ask malloc to return its free memory. Other versions reject the option.
-can_trim() {
-  local update=0
-  [[ $java_release =~ (JAVA_VERSION=|version\ )\"[0-9]+\.0\.([0-9]+) ]] && update=${BASH_REMATCH[2]}
-  ((java_version >= 23 || (java_version == 21 && update >= 5) || (java_version == 17 && update >= 13))) &&
-    getconf GNU_LIBC_VERSION >/dev/null 2>&1
-}
-
 add_server_options() {
   divide_memory
   if ((memory < least_memory)); then
@@ -117,7 +109,7 @@ add_server_options() {
     tune_compiler
   fi
   # The malloc of glibc keeps the memory that RocksDB and the compiler have freed.
-  if can_trim; then add_defaults -XX:TrimNativeHeapInterval=3000; fi
+  if getconf GNU_LIBC_VERSION >/dev/null 2>&1; then add_defaults -XX:TrimNativeHeapInterval=3000; fi
   if ((memory < 1024)); then
     # Each thread and each arena of malloc keeps memory, and their numbers grow with the processors.
     (($(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 0) <= 2)) || add_defaults -XX:ActiveProcessorCount=2

@@ -1,5 +1,5 @@
 @echo off
-rem Runs Jangada on Windows: 'jangada --help'. Needs Java 17 or newer.
+rem Runs Jangada on Windows: 'jangada --help'. Needs Java 25 or newer.
 rem
 rem   JANGADA_MEMORY      all memory of a server, such as 4g; default: half of the machine
 rem   JANGADA_JAVA_OPTS   further Java options for servers, 'snapshot', 'backup' and 'recover'

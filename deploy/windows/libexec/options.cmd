@@ -1,8 +1,7 @@
 rem Sets the Java _options for _command. The start scripts call this file after java.cmd.
 rem Windows is a platform for development, so this file omits the tuning and the class archive of bin/jangada.
 set _options=-Djangada.terminal=console -Djdk.console=java.base
-if %_java_version% geq 22 set _options=%_options% --enable-native-access=ALL-UNNAMED
-if %_java_version% geq 24 set _options=%_options% --sun-misc-unsafe-memory-access=allow
+set _options=%_options% --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
 for %%c in (server lab recover snapshot backup) do if "%_command%"=="%%c" goto heap
 if not "%_command%"=="bench" set _options=%_options% -XX:TieredStopAtLevel=1
 exit /b 0

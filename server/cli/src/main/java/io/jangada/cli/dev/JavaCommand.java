@@ -22,12 +22,7 @@ final class JavaCommand {
         List<String> command = new ArrayList<>();
         command.add(java.toString());
         command.addAll(MEMORY);
-        if (Runtime.version().feature() >= 22) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-        }
-        if (Runtime.version().feature() >= 24) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         String own = System.getenv("JANGADA_JAVA_OPTS");
         // Java rejects an ahead-of-time cache together with another choice of the user.
         if (own == null || !own.matches("(?s).*(-Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded)).*")) {
@@ -50,9 +45,7 @@ final class JavaCommand {
         if (new File(archive).length() == 0) {
             return List.of();
         }
-        return archive.endsWith(".aot")
-                ? List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off")
-                : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds*=off");
+        return List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
     }
 
     /**

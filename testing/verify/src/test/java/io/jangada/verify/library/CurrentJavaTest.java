@@ -54,7 +54,6 @@ final class CurrentJavaTest {
                 ? Stream.of(newestJava())
                 : Stream.of(chosen.split(File.pathSeparator)).map(Path::of);
         return homes.flatMap(home -> Stream.of(false, true)
-                .filter(denied -> !denied || versionOf(home) >= 23)
                 .map(denied -> Arguments.of(home, denied)));
     }
 
@@ -97,11 +96,9 @@ final class CurrentJavaTest {
     @MethodSource("javas")
     void theEmbeddedServerPrintsNoWarning(Path home, boolean denied) {
         List<String> command = new ArrayList<>(List.of(home.resolve("bin/java").toString(), "-XX:TieredStopAtLevel=1"));
-        if (versionOf(home) >= 24) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-        }
-        if (denied || versionOf(home) == 24) {
-            command.add(UNSAFE + (denied ? "deny" : "allow"));
+        command.add("--enable-native-access=ALL-UNNAMED");
+        if (denied) {
+            command.add(UNSAFE + "deny");
         }
         // Without a configuration, Logback prints the debug lines of Netty.
         command.add("-Dlogback.configurationFile=io/jangada/server/logback.xml");

@@ -74,30 +74,10 @@ final class LauncherTest {
 
     @Test
     void aUserCanDenyUnsafe() throws IOException {
-        javaVersion = 24;
         String allow = "--sun-misc-unsafe-memory-access=allow";
         assertThat(options()).contains(allow);
         assertThat(options("JDK_JAVA_OPTIONS=--sun-misc-unsafe-memory-access=deny"))
                 .doesNotContain(allow);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "17, false",
-        "17.0.8, false",
-        "17.0.15, true",
-        "21.0.2, false",
-        "21.0.6, true",
-        "22.0.1, false",
-        "25, true"
-    })
-    void onlyAJavaThatKnowsTheOptionTrimsItsMemory(String version, boolean trims) {
-        String script =
-                SourceTree.root().resolve("deploy/archive/libexec/memory.bash").toString();
-        String check =
-                ". \"$0\"; getconf() { :; }; java_release=\"JAVA_VERSION=\\\"$1\\\"\" java_version=${1%%.*}; can_trim";
-        assertThat(run(List.of("bash", "-euc", check, script, version)).exitCode())
-                .isEqualTo(trims ? 0 : 1);
     }
 
     /** Java crashes with an archive that a full disk or an interrupted copy has shortened. */
@@ -107,7 +87,7 @@ final class LauncherTest {
         String script =
                 SourceTree.root().resolve("deploy/archive/libexec/classes.bash").toString();
         String check = """
-                . "$0"; server_jar=./server.jar java_release=25 java_version=25 chosen=
+                . "$0"; server_jar=./server.jar java_release=25 chosen=
                 find_archive; printf %s "$1" >"$archive"; [ -z "$2" ] || echo "$2" >"$archive.size"
                 find_archive; echo "${archive_options[0]:-none}"
                 """;
@@ -121,7 +101,7 @@ final class LauncherTest {
         String check = """
                 . "$0/java.bash"; . "$0/classes.bash"
                 failing() { echo the cause; return 1; }
-                java=failing java_version=25 java_release= chosen= server_jar=./server.jar options=()
+                java=failing java_release= chosen= server_jar=./server.jar options=()
                 find_archive; class_archive
                 """;
         ChildProcess.Finished finished = run(List.of("bash", "-euc", check, libexec));

@@ -16,9 +16,7 @@ final class ClassArchive {
 
     /** Returns the Java options that make a server start from the archive. */
     static List<String> serverOptions() {
-        return Holder.FILE.endsWith(".aot")
-                ? List.of("-XX:AOTCache=" + Holder.FILE, "-Xlog:cds*=off", "-Xlog:aot*=off")
-                : List.of("-XX:SharedArchiveFile=" + Holder.FILE, "-Xshare:auto", "-Xlog:cds*=off");
+        return List.of("-XX:AOTCache=" + Holder.FILE, "-Xlog:cds*=off", "-Xlog:aot*=off");
     }
 
     /** Makes the archive if there is none. */
