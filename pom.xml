@@ -110,7 +110,7 @@
     <jangada.test.limit>PT10M</jangada.test.limit>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
     <!-- The type and null checks of the profile `ci`. They take longer than the compilation, so only `release-tests` extends them to tests. -->
-    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
+    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ReferenceEquality:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:InlineFormatString:OFF -Xep:AnnotateFormatMethod:OFF -Xep:JUnitMethodInvoked:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>
     <!-- What Spotless does: `check` fails the build, `apply` (profile `format`) repairs the sources. -->
     <jangada.format>check</jangada.format>

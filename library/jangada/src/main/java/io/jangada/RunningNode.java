@@ -104,7 +104,7 @@ final class RunningNode<R> extends ForwardingNode<R>
     /** Makes the node close itself when it is removed from its group. */
     void closeWhenRemoved() {
         // A new thread, because close() waits for the thread that calls observers.
-        Observation unused = node.observe(
+        Observation _ = node.observe(
                 NodeEvent.Removed.class, event -> new Thread(this::close, "jangada-close-removed").start());
     }
 
@@ -152,7 +152,7 @@ final class RunningNode<R> extends ForwardingNode<R>
 
     /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */
     void prepareClose() {
-        CompletableFuture<Void> unused = node.prepareClose();
+        CompletableFuture<Void> _ = node.prepareClose();
     }
 
     /**

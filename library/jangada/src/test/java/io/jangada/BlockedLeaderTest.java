@@ -52,7 +52,7 @@ class BlockedLeaderTest {
         while (gate.getNumberOfDependents() == 0) {
             // An earlier command can block the node after it has lost the leadership, which then does not return.
             until(() -> first.status().raft().leads() || gate.getNumberOfDependents() > 0);
-            CompletableFuture<String> unused = first.propose(new byte[1]);
+            CompletableFuture<String> _ = first.propose(new byte[1]);
             Thread.sleep(TIMEOUT_MILLIS);
         }
         return first;

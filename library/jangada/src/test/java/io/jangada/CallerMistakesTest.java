@@ -149,7 +149,7 @@ class CallerMistakesTest {
         }
         SampleArguments.reuse(arguments);
         // A callback in this thread may have interrupted it.
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
     }
 
     /** Calls the public methods of a type, except {@code close}, and returns their number. */

@@ -70,7 +70,7 @@ class GroupFairnessTest {
             RaftNode<Long> node = RealRig.group(host, new GroupId(id), new BlockedSnapshots(writing))
                     .start();
             node.propose(new byte[1]).join();
-            CompletableFuture<?> unused = node.takeSnapshot();
+            CompletableFuture<?> _ = node.takeSnapshot();
         }
         writing.await();
 

@@ -213,7 +213,7 @@ class GroupNamesTest {
             blocked.acquireUninterruptibly();
             try {
                 assertNamed(session.submit(new byte[1], Duration.ofMillis(100)));
-                CompletableFuture<String> unused = session.submit(new byte[1]);
+                CompletableFuture<String> _ = session.submit(new byte[1]);
                 assertNamed(session.submit(new byte[1]));
             } finally {
                 release.complete(true);

@@ -154,7 +154,7 @@ class HostFoldersTest {
                     .requestTimeout(MINUTE)
                     .start();
             node.propose(new byte[1]).join();
-            CompletableFuture<?> unused = node.takeSnapshot();
+            CompletableFuture<?> _ = node.takeSnapshot();
             began.join();
             assertThatThrownBy(() -> host.remove(GROUP)).hasMessageContaining("repeat this call");
             assertThat(host.groups()).containsExactly(GROUP);

@@ -42,7 +42,7 @@ class InterruptsTest {
     @RegisterExtension
     final RealRig rig = RealRig.overTcp();
 
-    private interface Call<T> {
+    interface Call<T> {
         T run() throws IOException;
     }
 
@@ -76,7 +76,7 @@ class InterruptsTest {
                 while (other.isAlive()) {
                     LockSupport.parkNanos(50_000);
                 }
-                boolean unused = Thread.interrupted();
+                boolean _ = Thread.interrupted();
             }
         }
 

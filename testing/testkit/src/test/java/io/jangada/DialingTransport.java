@@ -141,7 +141,7 @@ final class DialingTransport implements Transport {
     }
 
     private Link linkTo(NodeId peer, String address) {
-        Link link = links.computeIfAbsent(peer, unused -> new Link(peer, address));
+        Link link = links.computeIfAbsent(peer, _ -> new Link(peer, address));
         link.activeAtNanos = world.now();
         return link;
     }

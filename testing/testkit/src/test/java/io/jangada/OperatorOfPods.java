@@ -146,7 +146,7 @@ final class OperatorOfPods {
         group.mustServe = false;
         OperatedMachine previous = group.leader();
         previous.isolated = true;
-        IntStream.range(0, random.below(100)).forEach(unused -> world.propose(previous));
+        IntStream.range(0, random.below(100)).forEach(_ -> world.propose(previous));
         group.requireService(group.without(previous));
         OperatedMachine current = random.pick(group.without(previous));
         long surviving = current.state.latest;

@@ -78,7 +78,7 @@ public final class LogBench extends BenchOptions {
         for (RunResult result : new Runner(options.build()).run()) {
             result.getSecondaryResults()
                     .forEach((name, value) -> measured.computeIfAbsent(
-                                    key(benchmark, size, name), unused -> new ArrayList<>())
+                                    key(benchmark, size, name), _ -> new ArrayList<>())
                             .add(value.getScore()));
         }
     }

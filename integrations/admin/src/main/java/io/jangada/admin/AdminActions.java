@@ -84,7 +84,7 @@ record AdminActions(
         if (value instanceof InputStream backup) {
             try (backup) {
                 AdminWire.write(connection.out(), Reply.of(DONE));
-                long unused = connection.copy(backup, connection.out(), Long.MAX_VALUE);
+                long _ = connection.copy(backup, connection.out(), Long.MAX_VALUE);
             } catch (IOException e) {
                 LOG.warn("cannot send the backup of group {}: {}", request.group(), SafeText.escape(e));
             }
@@ -265,7 +265,7 @@ record AdminActions(
     /** Returns the content of a file that is deleted when the stream is closed. */
     private static InputStream rescue(RaftNode<?> node) throws IOException {
         Path file = Path.of(System.getProperty("java.io.tmpdir"), "jangada-rescue-" + UUID.randomUUID());
-        SnapshotMeta unused = node.rescueState(file);
+        SnapshotMeta _ = node.rescueState(file);
         try {
             return Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
@@ -276,7 +276,7 @@ record AdminActions(
 
     private String checkCreate(GroupId group, long backupBytes) throws IOException {
         RaftHost own = ownHost();
-        Jangada<?> unused = own.group(group);
+        Jangada<?> _ = own.group(group);
         if (own.hasRemoved(group)) {
             throw new AdminException(
                     "Group " + group + " was removed from this host, so the id"
@@ -340,7 +340,7 @@ record AdminActions(
 
     /** Stores the backup of a request first, so that a slow caller does not block the group. */
     private static void receive(Request request, AdminConnection connection, OutputStream file) throws IOException {
-        long unused = connection.copy(connection.in(), file, request.number());
+        long _ = connection.copy(connection.in(), file, request.number());
         connection.allow(LONG_CALL);
     }
 
@@ -351,7 +351,7 @@ record AdminActions(
     }
 
     private static String start(Jangada<?> builder) throws IOException {
-        RaftNode<?> unused = builder.start();
+        RaftNode<?> _ = builder.start();
         return DONE;
     }
 
@@ -368,7 +368,7 @@ record AdminActions(
             throw new AdminException(
                     "Another group has got the id " + group + ", so its replica stays. List the groups", false);
         }
-        boolean unused = index < 0 ? own.discard(group) : own.remove(group);
+        boolean _ = index < 0 ? own.discard(group) : own.remove(group);
         return DONE;
     }
 }

@@ -193,7 +193,7 @@ final class OperatorSimulation {
         for (SimulatedHost host : hosts) {
             host.node().filter(node -> node.status().raft().leads()).ifPresent(node -> {
                 // The check runs as an event, because a future would swallow its failure.
-                CompletableFuture<?> unused = node.propose(("<" + ++commands + ">").getBytes(UTF_8))
+                CompletableFuture<?> _ = node.propose(("<" + ++commands + ">").getBytes(UTF_8))
                         .thenAccept(result -> time.scheduler.after(0, () -> acknowledge((String) result)));
             });
         }

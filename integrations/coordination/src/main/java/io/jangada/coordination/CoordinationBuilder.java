@@ -393,7 +393,7 @@ public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuil
                 builder.members(members.self(self));
             }
             // Wrong settings must fail before the node has started.
-            String unused = servedAt(self);
+            String _ = servedAt(self);
         };
         HeldQueries node = startNode(
                 List.of(alone ? CoordinationBuilder::inMemory : settings),

@@ -44,7 +44,7 @@ final class TaggedRegistry {
 
     /** Adds a counter that reads its value. */
     void total(String name, String unit, String description, Supplier<Number> value) {
-        keep(FunctionCounter.builder(name, this, unused -> value.get().doubleValue())
+        keep(FunctionCounter.builder(name, this, _ -> value.get().doubleValue())
                 .baseUnit(unit)
                 .description(description)
                 .tags(tags)

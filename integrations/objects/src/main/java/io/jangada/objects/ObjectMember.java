@@ -104,7 +104,7 @@ final class ObjectMember<S> {
         changed();
         machine.onChange(this::changed);
         feeds.forEach(ChangeFeed::start);
-        Observation unused = node.whileLeading(term -> {
+        Observation _ = node.whileLeading(term -> {
             keeper.lead(term);
             TransactionRunner started = new TransactionRunner(
                     term, node::groupTime, machine, new Parts(), setup.bounds, setup.options.deadline(), surroundings);

@@ -347,7 +347,7 @@ final class ObjectModel<S> {
         public synchronized void emit(Object event) {
             byte[] bytes = new BindingScope(BindingScope.Use.RESULT)
                     .write(events, requireNonNull(event, "event"), "", BindingScope.MAX_MESSAGE_BYTES);
-            Object unused = eventOf(bytes); // An unreadable event would block all later ones.
+            Object _ = eventOf(bytes); // An unreadable event would block all later ones.
             copy.charge(RowMap.costOf("", bytes));
             emitted.add(bytes);
         }
@@ -360,7 +360,7 @@ final class ObjectModel<S> {
                         + MAX_TIMER_NAME_CHARS + " characters");
             }
             byte[] json = commands.write(requireNonNull(command, "command"));
-            Object unused = commands.read(json, 0);
+            Object _ = commands.read(json, 0);
             scheduled.add(Binding.OfChoice.nameIn(json));
             // Rounds up, so that the command never sees an earlier time.
             long dueMillis =

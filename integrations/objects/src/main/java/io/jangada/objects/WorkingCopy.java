@@ -107,7 +107,7 @@ final class WorkingCopy<S> {
                         scope.write(table.binding.rows, row.getValue().getValue(), path, BindingScope.MAX_ROW_BYTES);
                 TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
                 if (rows.written.contains(row.getKey())) {
-                    Object unused = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
+                    Object _ = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
                     addIfChanged(changes, change, table.binding.rows, path);
                 } else if (changedBytes + change.size() < MAX_CONVERTED_BYTES
                         || !table.isOnlyConverted(row.getKey(), bytes)) {
@@ -129,8 +129,7 @@ final class WorkingCopy<S> {
         byte[] bytes = requireNonNull(row.value());
         if (!Arrays.equals(bytes, call.data.table(row.table()).rows().get(row.key()))) {
             // An unreadable row would fail all later calls that use it.
-            Object unused =
-                    new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
+            Object _ = new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
             changedBytes += row.size();
             changes.add(row);
         }

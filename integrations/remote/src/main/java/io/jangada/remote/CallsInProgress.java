@@ -59,7 +59,7 @@ final class CallsInProgress {
     }
 
     private void checkLater() {
-        Future<?> unused = loop.schedule(check, 1, TimeUnit.SECONDS);
+        Future<?> _ = loop.schedule(check, 1, TimeUnit.SECONDS);
     }
 
     private void check() {

@@ -98,7 +98,7 @@ final class Network implements AutoCloseable {
         while (failure == null && !closing) {
             LockSupport.park(this);
             // With the interrupt status set, the thread would not sleep.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
         Throwable cause = failure;
         if (cause != null) {
@@ -128,7 +128,7 @@ final class Network implements AutoCloseable {
     void addPort(Channel port) {
         channels.add(port);
         port.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-            /** Netty stops accepting after an exception, and needs memory for the timer that continues. */
+            // Netty stops accepting after an exception, and needs memory for the timer that continues.
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
                 if (cause instanceof Error) {

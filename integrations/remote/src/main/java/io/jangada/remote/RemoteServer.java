@@ -90,7 +90,7 @@ public final class RemoteServer implements AutoCloseable {
             context = new ServerContext(context.group, context.forHost, context.limits, context.services);
             try {
                 network = networks.create();
-                InetSocketAddress unused = listen(network, context, address);
+                InetSocketAddress _ = listen(network, context, address);
             } catch (IOException | RuntimeException e) {
                 LOG.error("Cannot reopen the port {}. The server tries again: {}", address, e.toString());
                 return false;

@@ -27,7 +27,7 @@ class ThreadFailureTest {
 
     private static void breakThread(Network network, boolean endsThread) {
         if (endsThread) {
-            Future<?> unused = network.threads.next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            Future<?> _ = network.threads.next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
         } else {
             network.execute(network.threads.next(), () -> {
                 throw new OutOfMemoryError("of the test");

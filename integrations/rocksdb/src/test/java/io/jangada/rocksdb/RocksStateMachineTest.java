@@ -55,7 +55,7 @@ final class RocksStateMachineTest {
         try (RocksStore store = RocksStore.open(folder)) {
             ConformanceSuite.forDurableStateMachine(
                             name -> store.open(
-                                    groups.computeIfAbsent(name, unused -> new GroupId(groups.size() + 1L)), COUNTING),
+                                    groups.computeIfAbsent(name, _ -> new GroupId(groups.size() + 1L)), COUNTING),
                             number -> ("value " + number).getBytes(UTF_8),
                             RocksStateMachineTest::contentOf)
                     .run();

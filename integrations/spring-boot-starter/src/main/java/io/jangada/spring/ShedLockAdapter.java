@@ -72,7 +72,7 @@ final class ShedLockAdapter implements ExtensibleLockProvider, SkippedJobs, Auto
         try {
             if (!watchesRestores) {
                 // The group records rollbacks only after the first call.
-                var unused = coordination.sinceRestore();
+                var _ = coordination.sinceRestore();
                 watchesRestores = true;
             }
             acquired = lock.acquire() && lock.confirm();

@@ -161,7 +161,7 @@ class LiveSnapshotsContractTest {
         Live machine = new Live(false);
         RaftNode<String> node = start(machine);
         try (LogLines log = new LogLines("io.jangada")) {
-            CompletableFuture<?> unused = pause(node, machine);
+            CompletableFuture<?> _ = pause(node, machine);
             assertThat(failure(node.propose(bytes("b"), Duration.ofSeconds(1))))
                     .isInstanceOf(OutcomeUnknownException.class);
             assertThat(log.await("isFrozen()")).contains("LiveSnapshotsContractTest");

@@ -61,7 +61,7 @@ final class SoakGroup implements AutoCloseable {
                 .snapshots(new SnapshotPolicy(1_000, Long.MAX_VALUE))
                 .snapshotLimits(new SnapshotLimits(100, 4 << 10, 100 << 20))
                 .start();
-        Observation unused = node.observe(
+        Observation _ = node.observe(
                 NodeEvent.class, event -> events.merge(event.getClass().getSimpleName(), 1, Integer::sum));
         return new Member(id, ledger, node);
     }
@@ -97,7 +97,7 @@ final class SoakGroup implements AutoCloseable {
         NodeId previous = member(slot).id();
         Member next = start(NodeId.of(++lastId), Membership.NONE);
         CompletableFuture<NodeEvent> removed = new CompletableFuture<>();
-        Observation unused = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
+        Observation _ = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
         RaftNode<Integer> node = member(0).node();
         MembershipChange change =
                 MembershipChange.of(new MembershipStep.Replace(next.id(), rig.info(lastId), previous));

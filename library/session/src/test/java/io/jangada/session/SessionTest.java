@@ -211,7 +211,7 @@ final class SessionTest {
         CompletableFuture<Boolean> late = new CompletableFuture<>();
         group.next(FakeGroup.repliesAfter(late));
         for (int i = 0; i <= limit; i++) {
-            CompletableFuture<String> unused = submit(session, "early");
+            CompletableFuture<String> _ = submit(session, "early");
         }
         int proposals = group.proposals();
 

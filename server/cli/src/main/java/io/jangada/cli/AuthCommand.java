@@ -32,7 +32,7 @@ final class AuthCommand extends CommandGroup {
             if (!KvError.ROOT_ROLE_MISSING.text().equals(e.getStatus().getDescription())) {
                 throw e;
             }
-            var unused = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+            var _ = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                     .setUser(ROOT)
                     .setRole(ROOT)
                     .build());

@@ -81,7 +81,7 @@ final class SnapshotSaveCommand extends ClientCommand {
     private ServerEndpoint endpoint() {
         String remedy = ". If the majority is lost, use --serializable to save the state of one member.";
         return new EndpointLoop(endpoints()).first(new Retry(OF_ONE_SERVER, serializable ? "" : remedy), endpoint -> {
-            RangeResponse unused = endpoint.kv()
+            RangeResponse _ = endpoint.kv()
                     .range(RangeRequest.newBuilder()
                             .setKey(ByteString.copyFrom(new byte[1]))
                             .setSerializable(serializable)

@@ -110,7 +110,7 @@ final class TxnCommand extends ClientCommand {
             }
         }
         // This checks the arguments while the number of the line is known.
-        RequestOp unused = operation.request();
+        RequestOp _ = operation.request();
         return operation;
     }
 }

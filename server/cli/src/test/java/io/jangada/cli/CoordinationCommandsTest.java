@@ -58,7 +58,7 @@ class CoordinationCommandsTest {
             assertThat(watching.err.toString()).contains("continuing as soon as a server answers");
             assertThat(code).isNotDone();
 
-            CompactionResponse unused = ServerEndpoint.parse(cluster.endpoint(1), Duration.ofSeconds(60))
+            CompactionResponse _ = ServerEndpoint.parse(cluster.endpoint(1), Duration.ofSeconds(60))
                     .kv()
                     .compact(CompactionRequest.newBuilder().setRevision(4).build());
             assertThat(other.run("watch", rest, "a/1", "--rev=2")).isEqualTo(ExitCode.FAILED);

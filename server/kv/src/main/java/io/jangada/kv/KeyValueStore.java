@@ -247,7 +247,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      *     read
      */
     public KvResponse.Range range(RangeRequest request) {
-        return range(request, unused -> {});
+        return range(request, _ -> {});
     }
 
     /**
@@ -272,7 +272,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * the same exceptions as {@link #range}.
      */
     public KvResponse.Txn readOnlyTxn(TxnRequest request) {
-        return readOnlyTxn(request, unused -> {});
+        return readOnlyTxn(request, _ -> {});
     }
 
     /** Executes a transaction like {@link #readOnlyTxn(TxnRequest)} and reports sizes like {@code range}. */
@@ -480,7 +480,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
 
     /** Returns a hash of the applied state, which is equal on all nodes. Reads all data. Thread-safe. */
     public long stateHash() {
-        return hashes().ofState(unused -> {}).hash();
+        return hashes().ofState(_ -> {}).hash();
     }
 
     /** Returns the newest position at which the nodes compare their keys; null if none was applied since the start. */

@@ -37,7 +37,7 @@ class DeferredResponsesTest {
     private record Waiting(DeferredResponses.Hold hold, KvRequest request, KvResponse outline, KvResponse expected) {
         void check(long seed) {
             try (hold) {
-                assertThat(hold.complete(request, outline, unused -> {}))
+                assertThat(hold.complete(request, outline, _ -> {}))
                         .as("seed %d: %s", seed, request)
                         .isEqualTo(expected);
             }

@@ -356,11 +356,11 @@ final class NaiveStore {
     private static void sort(List<KeyValue> kvs, RangeRequest range) {
         Comparator<KeyValue> by = Comparator.comparing(KeyValue::key);
         if (range.sortTarget() == SortTarget.VERSION) {
-            by = Comparator.comparing(KeyValue::version);
+            by = Comparator.comparingLong(KeyValue::version);
         } else if (range.sortTarget() == SortTarget.CREATE) {
-            by = Comparator.comparing(KeyValue::createRevision);
+            by = Comparator.comparingLong(KeyValue::createRevision);
         } else if (range.sortTarget() == SortTarget.MOD) {
-            by = Comparator.comparing(KeyValue::modRevision);
+            by = Comparator.comparingLong(KeyValue::modRevision);
         } else if (range.sortTarget() == SortTarget.VALUE) {
             by = Comparator.comparing(KeyValue::value);
         }

@@ -71,7 +71,7 @@ class StoreHashesTest {
             do {
                 apply(store, 10 + starts.size(), new StateMarkRequest(from, 300));
                 from = store.hashes()
-                        .ofPart(Objects.requireNonNull(store.newestMark()), unused -> {})
+                        .ofPart(Objects.requireNonNull(store.newestMark()), _ -> {})
                         .next();
                 starts.add(from.toString());
             } while (!from.isEmpty());
@@ -87,8 +87,7 @@ class StoreHashesTest {
             for (int i = 0; i < changes.length; i++) {
                 apply(store, i + 1, changes[i]);
                 assertThat(hashes.add(hashAt(store, 0))).isTrue();
-                assertThat(hashes.add(store.hashes().ofState(unused -> {}).hash()))
-                        .isTrue();
+                assertThat(hashes.add(store.hashes().ofState(_ -> {}).hash())).isTrue();
             }
         }
     }
@@ -123,8 +122,7 @@ class StoreHashesTest {
                 apply(store, i, put("a", "v" + i));
             }
             apply(store, 6, new CompactRequest(4, false));
-            assertThat(store.hashes().ofKeys(4, unused -> {}))
-                    .isEqualTo(new StoreHashes.OfKeys(hashAt(store, 4), 4, 4, 6));
+            assertThat(store.hashes().ofKeys(4, _ -> {})).isEqualTo(new StoreHashes.OfKeys(hashAt(store, 4), 4, 4, 6));
             assertError(store, 3, KvError.COMPACTED);
             assertError(store, 7, KvError.FUTURE_REVISION);
         }
@@ -153,7 +151,7 @@ class StoreHashesTest {
     }
 
     private static long hashAt(KeyValueStore store, long revision) {
-        return store.hashes().ofKeys(revision, unused -> {}).hash();
+        return store.hashes().ofKeys(revision, _ -> {}).hash();
     }
 
     private static void apply(KeyValueStore store, long seed) {

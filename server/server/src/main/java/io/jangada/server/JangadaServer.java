@@ -109,7 +109,7 @@ public final class JangadaServer implements AutoCloseable {
      */
     public static void checkFiles(ServerConfig config) {
         checkTls(config);
-        Tokens unused = tokens(config, ClientBudget.ofThisMachine());
+        Tokens _ = tokens(config, ClientBudget.ofThisMachine());
     }
 
     /** Starts a server as {@link #start(ServerConfig, ServerEvents)} does, but inside another program. */

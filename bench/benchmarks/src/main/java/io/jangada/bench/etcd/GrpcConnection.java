@@ -137,7 +137,7 @@ final class GrpcConnection {
         }
 
         void onFailure(Consumer<Throwable> action) {
-            call.result.whenComplete((unused, problem) -> action.accept(problem));
+            call.result.whenComplete((_, problem) -> action.accept(problem));
         }
 
         /** Waits for a result that the listener completes. Throws the failure of the stream if that comes first. */

@@ -28,7 +28,7 @@ public final class KubernetesTables {
     }
 
     public void add(String system, Results results) {
-        rounds.computeIfAbsent(system, unused -> new ArrayList<>()).add(results);
+        rounds.computeIfAbsent(system, _ -> new ArrayList<>()).add(results);
     }
 
     /** Returns the tables that have rows. */

@@ -80,11 +80,13 @@ public record ServerCounts(ServerProgram server, int members) {
             Processes.Execution load = named.getValue();
             load.run();
             // Members compare their keys every 20 seconds, which raises one of two counts.
-            double bytes = Math.min(counters.allocatedBytes(load), counters.allocatedBytes(load));
+            double first = counters.allocatedBytes(load);
+            double bytes = Math.min(first, counters.allocatedBytes(load));
             rows.put(load, Arrays.asList(named.getKey(), bytes, counters.systemCalls(load), null, null));
         }
         for (var row : rows.entrySet()) {
-            row.getValue().set(3, Math.min(bytecodes(counters, row.getKey()), bytecodes(counters, row.getKey())));
+            double first = bytecodes(counters, row.getKey());
+            row.getValue().set(3, Math.min(first, bytecodes(counters, row.getKey())));
         }
         for (var row : rows.entrySet()) {
             double before = cluster.receivedMessages();

@@ -53,7 +53,7 @@ final class WatchedUpdates {
                 .build());
         firstRevision = watch.await(events.created());
         beginNanos = System.nanoTime();
-        loop = ClosedLoop.timed((number, unused) -> update(number), clients, duration);
+        loop = ClosedLoop.timed((number, _) -> update(number), clients, duration);
     }
 
     long completed() {
@@ -113,7 +113,7 @@ final class WatchedUpdates {
                     lastRevision.accumulateAndGet(answer.getHeader().getRevision(), Math::max);
                     completed.incrementAndGet();
                 })
-                .whenComplete((unused, problem) -> {
+                .whenComplete((_, problem) -> {
                     if (problem != null) {
                         failed = true;
                     }

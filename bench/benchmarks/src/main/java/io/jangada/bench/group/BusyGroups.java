@@ -70,7 +70,7 @@ final class BusyGroups {
     }
 
     void add(Setup setup, Outcome outcome) {
-        outcomes.computeIfAbsent(setup, unused -> new ArrayList<>()).add(outcome);
+        outcomes.computeIfAbsent(setup, _ -> new ArrayList<>()).add(outcome);
     }
 
     private Outcome measure(HostCluster hosts, Path folder) throws IOException, InterruptedException {

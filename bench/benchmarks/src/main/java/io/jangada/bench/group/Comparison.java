@@ -37,7 +37,7 @@ final class Comparison {
     }
 
     void add(String system, Trial trial) {
-        trials.computeIfAbsent(system, unused -> new ArrayList<>()).add(trial);
+        trials.computeIfAbsent(system, _ -> new ArrayList<>()).add(trial);
     }
 
     List<Table> tables() {
@@ -171,7 +171,7 @@ final class Comparison {
         Map<String, List<Point>> curves = new LinkedHashMap<>();
         steps(Section.OPEN_LOOP)
                 .forEach(step -> results(step)
-                        .forEach((system, measured) -> curves.computeIfAbsent(system, unused -> new ArrayList<>())
+                        .forEach((system, measured) -> curves.computeIfAbsent(system, _ -> new ArrayList<>())
                                 .add(new Point((Integer) step.labels().get(0), median(measured, latency)))));
         return new Chart(
                 title,

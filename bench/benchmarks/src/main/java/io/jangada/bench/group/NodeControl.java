@@ -87,7 +87,7 @@ final class NodeControl {
             case "term" -> status.term();
             case "entries" -> status.lastIndex() - status.firstIndex() + 1;
             case "flood" -> Flood.run(node::propose, Load.of(argument));
-            case "reads" -> Load.of(argument).run(unused -> node.readBarrier());
+            case "reads" -> Load.of(argument).run(_ -> node.readBarrier());
             case "begin" -> begin(Load.of(argument));
             case "end" -> Load.Result.of(Objects.requireNonNull(background).stop());
             case "retries" -> retries.get();

@@ -65,8 +65,7 @@ public final class ScenarioBench extends ReportCommand {
             for (BenchScenario scenario : scenarios) {
                 attempt(round, scenario.toString(), () -> {
                     Table table = scenario.run(setup);
-                    tables.computeIfAbsent(scenario, unused -> new ArrayList<>())
-                            .add(table);
+                    tables.computeIfAbsent(scenario, _ -> new ArrayList<>()).add(table);
                 });
             }
         }

@@ -81,7 +81,7 @@ final class SteppedHosts implements BenchedNode {
             RaftHost host = RaftHost.builder()
                     .self(NodeId.of(self), JangadaNode.address(PORTS, self))
                     .environment(parts)
-                    .transport(unused -> parts)
+                    .transport(_ -> parts)
                     .spreadLeaders(false)
                     .start();
             started.add(host);
@@ -159,7 +159,7 @@ final class SteppedHosts implements BenchedNode {
 
     private void runSingle(boolean sends) {
         for (int i = 0; i < requests; i++) {
-            var unused = (sends ? nodes.get(i % groups).propose(command) : CompletableFuture.completedFuture(true))
+            var _ = (sends ? nodes.get(i % groups).propose(command) : CompletableFuture.completedFuture(true))
                     .thenRun(() -> completed++);
             pass(20, 5);
         }
@@ -168,7 +168,7 @@ final class SteppedHosts implements BenchedNode {
 
     private void repeat(Supplier<CompletableFuture<?>> request) {
         if (begun++ < requests) {
-            var unused = request.get().thenRun(() -> {
+            var _ = request.get().thenRun(() -> {
                 completed++;
                 repeat(request);
             });

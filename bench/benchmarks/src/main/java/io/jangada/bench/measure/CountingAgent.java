@@ -100,10 +100,6 @@ public final class CountingAgent implements ClassFileTransformer {
             addCounts(method, METHODS.size());
             METHODS.add(name + "." + method.name);
         }
-        if (type.recordComponents != null) {
-            // Java 17 damages a record if it redefines the annotations of its components.
-            type.recordComponents.forEach(component -> component.visibleTypeAnnotations = null);
-        }
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
         type.accept(writer);
         return writer.toByteArray();

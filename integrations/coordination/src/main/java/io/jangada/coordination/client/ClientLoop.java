@@ -133,7 +133,7 @@ public final class ClientLoop implements SessionClock, AutoCloseable {
             due = waitNanos <= 0 ? tasks.remove() : null;
         }
         // With the interrupt status set, the thread would not sleep.
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
         if (due != null) {
             run(due.action);
         } else if (failure == null || isFailureHandled()) {

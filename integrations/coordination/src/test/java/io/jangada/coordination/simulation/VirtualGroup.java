@@ -172,7 +172,7 @@ final class VirtualGroup {
             snapshots = machine.snapshots();
             node = new HeldQueries(local, state, process, new NewGroupWait(newGroupWait, false));
             // An event, because the node would only log the exception of an observer.
-            Observation unused = local.observe(
+            Observation _ = local.observe(
                     StateComparison.class,
                     alarm -> time.after(0, () -> {
                         throw new AssertionError(alarm);

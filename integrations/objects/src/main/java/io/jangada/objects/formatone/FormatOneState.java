@@ -154,7 +154,7 @@ final class FormatOneState {
             copies.add(path);
         }
         // An unreadable row would fail all later calls that use it.
-        Object unused = new BindingScope(BindingScope.Use.CHECK)
+        Object _ = new BindingScope(BindingScope.Use.CHECK)
                 .readPart(binding, schema.compare(oldType, BindingScope.parse(bytes, 0)), path);
         return bytes;
     }

@@ -99,7 +99,7 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
             Surroundings surroundings) {
         MovingNode node = new MovingNode(started, machine, classes, readLimit, surroundings);
         machine.afterMove = started::takeSnapshot;
-        Observation unused = started.whileLeading(term -> node.lead(term, gate));
+        Observation _ = started.whileLeading(term -> node.lead(term, gate));
         return node;
     }
 
@@ -223,7 +223,7 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
             }
             // A second registration starts the job on the thread of the node, and so before that of a later term.
             machine.moved.thenRun(() -> {
-                Observation unused = node().whileLeading(later -> {
+                Observation _ = node().whileLeading(later -> {
                     if (later.term() == term.term()) {
                         job.accept(later);
                     }

@@ -125,7 +125,7 @@ final class ReplayChecks {
             requireUnchanged(row, shared.get(row));
             if (undoable) {
                 // Writing fails at a cycle, and reading at a constructor that changes a value.
-                Object unused = FormatOneState.read(binding, FormatOneState.treeOf(binding, row, ""), "");
+                Object _ = FormatOneState.read(binding, FormatOneState.treeOf(binding, row, ""), "");
                 requireStorable(row);
             }
         });

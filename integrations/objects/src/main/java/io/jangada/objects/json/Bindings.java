@@ -192,7 +192,7 @@ public final class Bindings {
             addOptions(choice, generic ? TYPES.constructSpecializedType(type, subtype) : TYPES.constructType(subtype));
         }
         if (!hasSubtypes || !type.isAbstract()) {
-            Binding unused = at(raw.getSimpleName(), () -> {
+            Binding _ = at(raw.getSimpleName(), () -> {
                 choice.add(nameOf(raw), exact(type, raw.getSimpleName()));
                 return choice;
             });
@@ -282,7 +282,7 @@ public final class Bindings {
 
     private void addField(FieldsBinding binding, JavaType owner, Field field, FieldRule rule) {
         String path = owner.getRawClass().getSimpleName() + "." + field.getName();
-        Binding unused = at(path, () -> {
+        Binding _ = at(path, () -> {
             if (Modifier.isTransient(field.getModifiers()) || field.isSynthetic()) {
                 throw new UnstorableException("a transient or captured field would be lost after each command. Use an"
                         + " ordinary field, or keep it outside the state and update it with onChange");

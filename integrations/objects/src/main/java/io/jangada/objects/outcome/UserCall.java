@@ -34,6 +34,6 @@ public sealed class UserCall permits QueryCall {
     /** Ends the call in its thread. An interrupt must not reach the next task of that thread. */
     synchronized void end() {
         thread = null;
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
     }
 }

@@ -55,7 +55,7 @@ final class Comparison {
                     + own.type().asText() + ". Check the folder. If you have renamed the class, give it @StoredName(\""
                     + state + "\")");
         } else {
-            boolean unused = fits(stored.type(), own.type(), false);
+            boolean _ = fits(stored.type(), own.type(), false);
         }
     }
 

@@ -207,7 +207,7 @@ public final class Release {
         Schema read;
         try {
             read = Schema.read(file);
-            Layout unused = requireNonNull(read.layouts().get(Layout.STATE));
+            Layout _ = requireNonNull(read.layouts().get(Layout.STATE));
         } catch (RuntimeException e) {
             throw new UnstorableException("the file is no schema. Create it with ObjectSchema.write", e);
         }

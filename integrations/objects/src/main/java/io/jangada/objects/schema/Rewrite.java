@@ -180,7 +180,7 @@ final class Rewrite {
             if (release.schema.layouts().containsKey(key)
                     ? readsAll || !fit.stored.layouts().containsKey(key)
                     : !hasRun) {
-                byte[] unused = ofMessage(kind, json);
+                byte[] _ = ofMessage(kind, json);
             }
         });
     }
@@ -307,8 +307,7 @@ final class Rewrite {
         int limit = use == BindingScope.Use.ROW ? BindingScope.MAX_ROW_BYTES : BindingScope.MAX_MESSAGE_BYTES;
         byte[] bytes = new BindingScope(use).write(binding, value, path, limit);
         if (!steps.isEmpty()) {
-            Object unused =
-                    new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
+            Object _ = new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
         }
         return bytes;
     }
@@ -391,7 +390,7 @@ final class Rewrite {
         Object key;
         try {
             key = read(table.keysAsJson, json, fit.ofState(), "the key of " + path);
-            Object unused = written(table.keysAsJson, key, BindingScope.Use.ROW, "the key of " + path);
+            Object _ = written(table.keysAsJson, key, BindingScope.Use.ROW, "the key of " + path);
         } catch (UnstorableException e) {
             throw e.orAdvise(keyAdvice(table));
         }

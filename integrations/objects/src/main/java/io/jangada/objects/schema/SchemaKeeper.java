@@ -351,7 +351,7 @@ public final class SchemaKeeper {
 
     private boolean check(ObjectVersion version) {
         try {
-            Fit unused = release.check(version, maxStateBytes, false, change -> {});
+            Fit _ = release.check(version, maxStateBytes, false, change -> {});
             member.checked();
             return true;
         } catch (UnstorableException e) {

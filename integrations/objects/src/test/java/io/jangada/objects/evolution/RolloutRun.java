@@ -163,7 +163,7 @@ final class RolloutRun {
             OutcomeMachine machine = new OutcomeMachine();
             VirtualProcess process = new VirtualProcess(time);
             var node = member.disk.start(process, config(member.id), machine);
-            var unused = node.whileLeading(term -> new StagedChanges(term, process::run)
+            var _ = node.whileLeading(term -> new StagedChanges(term, process::run)
                     .write(machine.version(), List.of(new TableSet.Change(TableSet.SCHEMA, "", null))));
             machines.add(machine);
             nodes.add(node);
@@ -237,7 +237,7 @@ final class RolloutRun {
         runUntil(() -> members.stream().allMatch(member -> member.isStarted), SECOND);
         // A follower offers its schema when a query waits for it.
         followers.stream().map(this::current).filter(member -> member.isStarted).forEach(member -> {
-            var unused = member.read(ReadLevel.LINEARIZABLE);
+            var _ = member.read(ReadLevel.LINEARIZABLE);
         });
         runUntil(() -> false, 2 * SECOND);
         restart(current(followers.get(1)), build);
@@ -418,7 +418,7 @@ final class RolloutRun {
             time.after(random.between(0, nanos), () -> {
                 Member member = random.pick(members);
                 if (hasFaults && member.isStarted && member.process.isAlive()) {
-                    var unused = random.chance(0.7) ? member.execute(false) : member.read(ReadLevel.LOCAL);
+                    var _ = random.chance(0.7) ? member.execute(false) : member.read(ReadLevel.LOCAL);
                 }
             });
         }
@@ -583,7 +583,7 @@ final class RolloutRun {
         }
 
         private void dropEvent() {
-            var unused = replica.pendingEvents(1)
+            var _ = replica.pendingEvents(1)
                     .thenAccept(events -> events.forEach(event -> {
                         JsonNode json = BindingScope.parse(event.json().getBytes(UTF_8), 0);
                         model.mayLose(json.path(1).path("token").asInt());
@@ -665,7 +665,7 @@ final class RolloutRun {
                 } else {
                     // As in a real start, a problem of a stored value counts only in the current data.
                     catchesUp = true;
-                    var unused = replica.node().readBarrier().whenComplete((index, failure) -> {
+                    var _ = replica.node().readBarrier().whenComplete((index, failure) -> {
                         // Without a quorum, a real start fails. A build that must serve tries again.
                         hasCaughtUp = failure == null || !fitting.contains(build);
                         catchesUp = false;

@@ -140,7 +140,7 @@ final class MovingRun {
             }
         }
         if (random.chance(0.5)) {
-            CompletableFuture<byte[]> unused = command.get();
+            CompletableFuture<byte[]> _ = command.get();
             runUntil(() -> false, random.exponential(8 * MILLI));
         }
         client.kill();
@@ -336,7 +336,7 @@ final class MovingRun {
             if (!isStarted && replica.node().status().appliedIndex() >= snapshotIndex) {
                 replica.start();
                 isStarted = true;
-                var unused = replica.pendingEvents(Integer.MAX_VALUE).thenAccept(events -> {
+                var _ = replica.pendingEvents(Integer.MAX_VALUE).thenAccept(events -> {
                     if (events.size() < oldRows.size()) {
                         violations.add(id + " lists only " + events.size() + " events");
                     }
@@ -347,7 +347,7 @@ final class MovingRun {
 
         void call(String key) {
             if (isStarted && process.isAlive()) {
-                var unused = random.chance(0.4)
+                var _ = random.chance(0.4)
                         ? execute(key)
                         : read(random.pick(List.of(ReadLevel.LOCAL, ReadLevel.LINEARIZABLE)));
             }

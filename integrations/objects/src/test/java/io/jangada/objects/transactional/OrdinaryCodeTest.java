@@ -132,7 +132,7 @@ final class OrdinaryCodeTest {
     record ByLength() implements Command<Board, SortedSet<String>> {
         @Override
         public SortedSet<String> applyTo(Board board, CommandContext context) {
-            SortedSet<String> names = new TreeSet<>(Comparator.comparing(String::length));
+            SortedSet<String> names = new TreeSet<>(Comparator.comparingInt(String::length));
             names.addAll(List.of("b", "cc", "aaa"));
             return names;
         }

@@ -157,7 +157,7 @@ final class TransactionTest {
                 "Store its key", (state, context) -> state.accounts.put("bo", state.account("ana")),
                 "For a comparator",
                         (state, context) ->
-                                state.account("ana").tags = new TreeSet<>(Comparator.comparing(String::length)),
+                                state.account("ana").tags = new TreeSet<>(Comparator.comparingInt(String::length)),
                 "more than 1048576 bytes", (state, context) -> state.account("ana").note = "x".repeat(1 << 20),
                 "one log entry", (state, context) -> share(state, 30),
                 "Store a shared value once", (state, context) -> share(state, 20_000),

@@ -14,7 +14,7 @@ enum TransferReason {
             return !turn.raft().hasAmpleSpace();
         }
 
-        /** A voter with a full disk reports that it is unfit, but only if the transport carries reports. */
+        // A voter with a full disk reports that it is unfit, but only if the transport carries reports.
         @Override
         boolean isSolvedBy(HeartbeatResponse report, Search search, Fitness own, Turn turn) {
             return report.delayNanos() >= 0 && report.lastLogIndex() >= search.probedIndex();
@@ -33,7 +33,7 @@ enum TransferReason {
             return own.isBlocked(1, turn.nowNanos()) && own.awaitsUnreadableEntry();
         }
 
-        /** This leader cannot recover otherwise, so it also tries a voter whose transport carries no reports. */
+        // This leader cannot recover otherwise, so it also tries a voter whose transport carries no reports.
         @Override
         boolean isSolvedBy(HeartbeatResponse report, Search search, Fitness own, Turn turn) {
             return report.appliedIndex() < 0 || report.appliedIndex() > own.appliedIndex();
@@ -76,7 +76,7 @@ enum TransferReason {
     LIMPING {
         private static final int OVERLOAD_ENTRIES = 1_000;
 
-        /** The number of timeouts for which the node does not get its leadership back. */
+        // The number of timeouts for which the node does not get its leadership back.
         private static final int REST = 60;
 
         @Override
@@ -98,7 +98,7 @@ enum TransferReason {
             return own.slowness().describe(turn.nowNanos());
         }
 
-        /** A slow leader still works, so only the first repetition follows soon. */
+        // A slow leader still works, so only the first repetition follows soon.
         @Override
         int startPause(Fitness own, Turn turn) {
             int timeouts = own.slowness().rests(turn.nowNanos()) ? REST : super.startPause(own, turn);

@@ -489,7 +489,7 @@ public final class PeerSurvey implements Duty {
 
     private void probe(String address, InstanceReport own) {
         if (contacts.mayProbe(address, parts.clock().nanoTime())) {
-            CompletableFuture<?> unused = exchange(address, own);
+            CompletableFuture<?> _ = exchange(address, own);
         }
     }
 

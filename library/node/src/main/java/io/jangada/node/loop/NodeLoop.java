@@ -235,7 +235,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
 
     private void rejectEverything(Failure why) {
         // With a full heap, this throws before a request has left its queue.
-        RaftException unused = why.toException();
+        RaftException _ = why.toException();
         failRequests(why::toException);
         if (!lostCallsFailed && (why.cause() instanceof Error || inbox.crashCause() != null)) {
             calls.all().forEach(call -> call.abandon(why.toException()));

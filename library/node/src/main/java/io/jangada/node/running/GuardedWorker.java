@@ -30,7 +30,7 @@ final class GuardedWorker implements Worker {
         if (error != null && failRequests != null) {
             Failure why = Failure.ofThread(error);
             // With a full heap, this throws before a request has left its queue.
-            RaftException unused = why.toException();
+            RaftException _ = why.toException();
             failRequests.accept(why::toException);
             return Long.MAX_VALUE;
         }

@@ -331,7 +331,7 @@ public class Rounds extends SignalledWorker {
                 if (measures) {
                     recentNanos = Math.max(ownClock.nanoTime() - nowNanos, recentNanos / 2);
                     // User code may have interrupted this thread. That must not affect a custom store or other code.
-                    boolean unused = Thread.interrupted();
+                    boolean _ = Thread.interrupted();
                 }
                 if (nextNanos <= nowNanos) {
                     enqueue();

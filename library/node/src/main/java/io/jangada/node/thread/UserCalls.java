@@ -77,7 +77,7 @@ public final class UserCalls {
      */
     public void end() {
         if (clearsInterrupts) {
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
         while (!state.compareAndSet(INSIDE, OUTSIDE)) {
             synchronized (this) {

@@ -47,7 +47,7 @@ public final class WorkerThread implements WorkerRunner {
         while (!stopping) {
             signalled.set(false);
             // User code may have interrupted this thread. The thread could not sleep then.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             long deadline = step();
             // The step may have parked and consumed the permit of stop(), so check the flag again before sleeping.
             if (!signalled.get() && !stopping) {

@@ -40,7 +40,7 @@ public final class RecordedHashes {
     /** Returns the hash of the next 256 KiB of keys and values at a revision; null if that is compacted. */
     public static StoreHashes.@Nullable OfPart ofSample(KeyValueStore store, long revision, Bytes from) {
         try {
-            return store.hashes().ofPart(new StateMark(0, revision, from, SAMPLE_BYTES, Map.of()), unused -> {});
+            return store.hashes().ofPart(new StateMark(0, revision, from, SAMPLE_BYTES, Map.of()), _ -> {});
         } catch (KvException e) {
             return null;
         }

@@ -98,7 +98,7 @@ public final class ArchiveCheck implements AutoCloseable {
     private void checkFull(ArchiveObject full) throws IOException {
         // The replay so far stays usable if this backup is damaged.
         if (replay != null) {
-            long recorded = archive.reader().read(full, unused -> {}, DataInputStream::readLong);
+            long recorded = archive.reader().read(full, _ -> {}, DataInputStream::readLong);
             if (hashOf(replay) != recorded) {
                 problems.add("the changes up to " + full.to() + " lead to another state than the cluster had");
             }
@@ -127,7 +127,7 @@ public final class ArchiveCheck implements AutoCloseable {
     private void checkSegment(ArchiveObject segment) throws IOException {
         try {
             if (replay == null) {
-                archive.reader().read(segment, unused -> {}, data -> true);
+                archive.reader().read(segment, _ -> {}, data -> true);
             } else {
                 replay.apply(segment, RestoreGoal.LATEST, ArchiveReplay.Observer.NONE, true);
             }

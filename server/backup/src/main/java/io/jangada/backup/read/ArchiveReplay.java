@@ -171,7 +171,7 @@ public final class ArchiveReplay implements AutoCloseable {
 
     /** Applies a segment. Returns false if the goal is inside it. After an exception, the store is unusable. */
     boolean apply(ArchiveObject segment, RestoreGoal goal, Observer observer, boolean comparesHash) throws IOException {
-        return archive.reader().read(segment, unused -> {}, data -> {
+        return archive.reader().read(segment, _ -> {}, data -> {
             ArchivedChange change = next(segment, data);
             while (change.timeMillis() <= goal.timeMillis() && position.revision() < goal.revision()) {
                 if (change.index() > goal.index()) {

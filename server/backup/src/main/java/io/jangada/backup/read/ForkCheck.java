@@ -169,7 +169,7 @@ final class ForkCheck {
     }
 
     private long hashOf(ArchiveObject segment, long after, long last) throws IOException {
-        return archive.reader().read(segment, unused -> {}, data -> {
+        return archive.reader().read(segment, _ -> {}, data -> {
             long hash = 0;
             long revision = segment.from().revision();
             ArchivedChange change = ArchivedChange.read(data);

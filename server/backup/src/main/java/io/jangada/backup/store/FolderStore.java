@@ -152,7 +152,7 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
     /** A reader may lack the permission, which is harmless. */
     private static void deleteIfAbandoned(File file) {
         if (System.currentTimeMillis() - file.lastModified() > ABANDONED.toMillis()) {
-            boolean unused = file.delete();
+            boolean _ = file.delete();
         }
     }
 

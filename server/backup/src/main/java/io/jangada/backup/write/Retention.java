@@ -54,7 +54,7 @@ final class Retention {
             ArchiveObject full = fulls.get(i);
             age += Math.min(interval, later - full.to().timeMillis());
             later = full.to().timeMillis();
-            long seen = firstSeenNanos.computeIfAbsent(full, unused -> clock.nanoTime());
+            long seen = firstSeenNanos.computeIfAbsent(full, _ -> clock.nanoTime());
             if (Math.max(age, (clock.nanoTime() - seen) / 1_000_000) >= ageMillis) {
                 return i + 1;
             }

@@ -204,7 +204,7 @@ final class ArchiveRig implements AutoCloseable {
     void commit(KvRequest request) {
         log.add(KvCommands.encode(request));
         applyLog(reference);
-        hashes.computeIfAbsent(revision(), unused -> hashOf(reference));
+        hashes.computeIfAbsent(revision(), _ -> hashOf(reference));
         members.forEach(RigMember::catchUp);
     }
 

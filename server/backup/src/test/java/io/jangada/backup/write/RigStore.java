@@ -39,7 +39,7 @@ final class RigStore implements ObjectStore {
         if (name.contains(blocks)) {
             blocked.incrementAndGet();
             while (name.contains(blocks)) {
-                boolean unused = Thread.interrupted();
+                boolean _ = Thread.interrupted();
                 LockSupport.parkNanos(1_000_000);
             }
             requirePresent();

@@ -75,7 +75,7 @@ final class SimulatedHistory {
         } else if (request instanceof AuthRequest.AddRole role) {
             state.put(role.name(), Integer.valueOf(role.name()));
         }
-        return steps.computeIfAbsent(state, unused -> new Step(before, index, revision, millis, state));
+        return steps.computeIfAbsent(state, _ -> new Step(before, index, revision, millis, state));
     }
 
     /** Returns the step with the state of this store. */

@@ -130,7 +130,7 @@ final class EventCall extends ClientCall.Listener<byte[]> {
                     return message.readAllBytes();
                 }
                 byte[] bytes = new byte[message.available()];
-                int unused = message.readNBytes(bytes, 0, bytes.length);
+                int _ = message.readNBytes(bytes, 0, bytes.length);
                 return bytes;
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read a response of the server", e);

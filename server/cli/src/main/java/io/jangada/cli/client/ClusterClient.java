@@ -64,7 +64,7 @@ public final class ClusterClient {
 
     /** Connects to a server, so that the next call does not include the time for that. */
     void connect() {
-        Channel unused = call(REPEATABLE, channel -> channel);
+        Channel _ = call(REPEATABLE, channel -> channel);
     }
 
     public PutResponse put(PutRequest request) {

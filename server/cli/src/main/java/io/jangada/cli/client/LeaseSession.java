@@ -81,7 +81,7 @@ final class LeaseSession implements AutoCloseable {
     /** Waits until the lease is {@linkplain TimeLeft#isLost lost}. */
     void awaitLoss() throws InterruptedException {
         for (TimeLeft left = timeLeft(); !left.isLost(); left = timeLeft()) {
-            boolean unused = ended.await(left.stopNanos(), TimeUnit.NANOSECONDS);
+            boolean _ = ended.await(left.stopNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -101,7 +101,7 @@ final class LeaseSession implements AutoCloseable {
         }
         try {
             // The time limits of the calls end this wait earlier.
-            boolean unused = renewals.awaitTermination(lost ? 0 : 1, TimeUnit.MINUTES);
+            boolean _ = renewals.awaitTermination(lost ? 0 : 1, TimeUnit.MINUTES);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -109,7 +109,7 @@ final class LeaseSession implements AutoCloseable {
 
     private void revoke() {
         try {
-            var unused = client.revoke(lease);
+            var _ = client.revoke(lease);
         } catch (ClientException e) {
             // The lease has ended already, or ends soon.
         }

@@ -96,7 +96,7 @@ public final class OwnerProcess {
             } else {
                 guard.send(runs ? Order.WAIT : Order.DRAIN, left.killNanos());
             }
-            boolean unused = (runs ? process : guard.process()).waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS);
+            boolean _ = (runs ? process : guard.process()).waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS);
         }
         return !lost;
     }

@@ -149,7 +149,7 @@ final class ProcessGuard {
             // A signal has ended the guard.
             ProcessGuard next = new ProcessGuard();
             next.watch(leader, 0);
-            int unused = next.closeAndWait();
+            int _ = next.closeAndWait();
         }
         return code == EMPTY;
     }

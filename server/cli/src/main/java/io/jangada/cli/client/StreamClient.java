@@ -49,7 +49,7 @@ public final class StreamClient {
      */
     public <Q, R> void receive(MethodDescriptor<Q, R> method, Supplier<Q> request, Predicate<R> receiver) {
         answered = false;
-        ServerEndpoint unused = endpoints.first(
+        ServerEndpoint _ = endpoints.first(
                 Retry.IF_UNAVAILABLE, endpoint -> pass(endpoint, method, request.get(), receiver), this::pause);
     }
 

@@ -68,7 +68,7 @@ final class NodeProcess {
 
     /** Calls the action with the exit code when the process has ended. */
     void onExit(Consumer<Integer> action) {
-        Future<?> unused = process.onExit().thenAccept(ended -> action.accept(ended.exitValue()));
+        Future<?> _ = process.onExit().thenAccept(ended -> action.accept(ended.exitValue()));
     }
 
     /** Requests an orderly stop, and returns immediately. */

@@ -47,7 +47,7 @@ public final class GroupCommand implements Runnable {
     private static final String BACKUP_NAME = "[1-9a-f][0-9a-f]{0,15}\\" + SUFFIX;
     private static final String ON = "Ids of the hosts that get a replica, separated by commas.";
 
-    private enum Role {
+    enum Role {
         VOTER,
         LEARNER
     }

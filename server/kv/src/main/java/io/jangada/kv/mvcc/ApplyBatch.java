@@ -140,7 +140,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Returns the complete response to the last command. */
     public KvResponse complete(KvRequest request, KvResponse outline) {
-        return new ResponseData(draft, 0, unused -> {}).addTo(outline, request);
+        return new ResponseData(draft, 0, _ -> {}).addTo(outline, request);
     }
 
     private KvResponse execute(long index, KvRequest request) {
@@ -193,7 +193,7 @@ public final class ApplyBatch implements AutoCloseable {
         // A lock puts its key in one branch, and otherwise uses the existing key, which a lost write can have deleted.
         boolean usesEarlierLease = restore.epochIndex() > 0 && request.hasOperation(this::namesEarlierLease);
         KvException.throwIf(usesEarlierLease ? KvError.LEASE_NOT_FOUND : null);
-        Transaction transaction = Transaction.choose(draft, request, unused -> {});
+        Transaction transaction = Transaction.choose(draft, request, _ -> {});
         KvException.throwIf(transaction.check(draft, meta, id -> liveLease(id) != null));
         Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
         try {

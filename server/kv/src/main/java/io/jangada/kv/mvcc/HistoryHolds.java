@@ -92,7 +92,7 @@ public final class HistoryHolds {
     private void release(Map<Long, Integer> kind, long revision) {
         boolean delayed;
         synchronized (this) {
-            delayed = kind.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1) == null
+            delayed = kind.computeIfPresent(revision, (_, count) -> count == 1 ? null : count - 1) == null
                     && revision <= blocking;
         }
         if (delayed) {

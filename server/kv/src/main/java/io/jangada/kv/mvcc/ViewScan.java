@@ -71,7 +71,7 @@ public final class ViewScan implements RangeScan {
     }
 
     private @Nullable Row nextRow() {
-        return returned++ < limit ? read.next(versions, unused -> {}) : null;
+        return returned++ < limit ? read.next(versions, _ -> {}) : null;
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class ViewScan implements RangeScan {
     @Override
     public KvResponse.Range summary() {
         return new KvResponse.Range(
-                revision(), List.of(), limit > 0 && read.next(versions, unused -> {}) != null, read.count());
+                revision(), List.of(), limit > 0 && read.next(versions, _ -> {}) != null, read.count());
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class ApiServices implements GrpcServices.Source {
 
     public ApiServices(Backend backend, OpenStreams streams, KeyUsage usage) {
         // Services are created for their first call, but a missing library must fail the start.
-        Class<?> unused = KVGrpc.class;
+        Class<?> _ = KVGrpc.class;
         this.backend = backend;
         this.streams = streams;
         this.usage = usage;

@@ -89,7 +89,7 @@ final class Commands {
         // These services read at most one key in a command, so the response needs no limit.
         DeferredResponses.Hold hold = store.responses().hold();
         return submit(request, deadlineNanos, timer)
-                .thenApply(outline -> hold.complete(request, accepted(outline), unused -> {}))
+                .thenApply(outline -> hold.complete(request, accepted(outline), _ -> {}))
                 .whenComplete((response, failure) -> hold.close());
     }
 

@@ -241,7 +241,7 @@ final class ElectionService {
 
         private void read() {
             skipChanges();
-            KeyValue first = line.first(prefix, unused -> {});
+            KeyValue first = line.first(prefix, _ -> {});
             inOrder(() -> report(first));
         }
 

@@ -101,7 +101,7 @@ final class KvService {
         if (compact.physical()) {
             done = done.thenCompose(logical -> logical instanceof KvResponse.Refused
                     ? CompletableFuture.completedFuture(logical)
-                    : store.physicalCompaction(compact.revision()).thenApply(unused -> logical));
+                    : store.physicalCompaction(compact.revision()).thenApply(_ -> logical));
         }
         replyAfter(call, done, encoder::compact);
     }

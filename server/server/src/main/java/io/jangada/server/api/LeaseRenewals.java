@@ -65,7 +65,7 @@ final class LeaseRenewals {
             if (needsCommand) {
                 waiting.add(new LinkedHashMap<>());
             }
-            outcome = waiting.getLast().computeIfAbsent(id, unused -> new CompletableFuture<>());
+            outcome = waiting.getLast().computeIfAbsent(id, _ -> new CompletableFuture<>());
             if (!needsCommand || commands == MAX_COMMANDS) {
                 return outcome;
             }

@@ -207,7 +207,7 @@ final class WaitingLine {
             try {
                 long revision = store.revision();
                 // In the other order, both keys could be deleted between the reads.
-                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1, unused -> {});
+                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1, _ -> {});
                 KeyValue own = one(place.key());
                 if (own == null || own.createRevision() != place.createdAt()) {
                     first.completeExceptionally(

@@ -68,7 +68,7 @@ final class JwtTokens implements Tokens {
         JwtTokens tokens = new JwtTokens(JwtKeys.read(settings), ttl, clock, budget);
         if (tokens.keys.signing() == null) {
             // Initializes the library, which would delay an event loop at the first request.
-            var unused = tokens.signature();
+            var _ = tokens.signature();
         } else if (tokens.parse(tokens.issue(new TokenClaims("", 0), AuthState.EMPTY)) == null) {
             throw new IllegalArgumentException(
                     "the keys in pub-key and priv-key do not belong together. Use the files of one key pair");

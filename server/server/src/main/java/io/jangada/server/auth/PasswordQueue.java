@@ -92,9 +92,9 @@ final class PasswordQueue {
     }
 
     private void add(Job<?> job) {
-        Address address = addresses.computeIfAbsent(job.connection().address(), unused -> new Address());
+        Address address = addresses.computeIfAbsent(job.connection().address(), _ -> new Address());
         address.connections
-                .computeIfAbsent(job.connection(), unused -> new ArrayDeque<>())
+                .computeIfAbsent(job.connection(), _ -> new ArrayDeque<>())
                 .add(job);
         address.waiting++;
         waiting++;

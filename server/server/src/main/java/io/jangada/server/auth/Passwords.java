@@ -191,7 +191,7 @@ public final class Passwords {
                     .distinct()
                     .skip(1)
                     .forEach(decoy -> {
-                        boolean unused = matcher.test(password, decoy);
+                        boolean _ = matcher.test(password, decoy);
                     });
         }
 

@@ -148,7 +148,7 @@ public final class ServerEndpoint {
     public Channel unlimited() {
         ManagedChannel channel = CHANNELS.computeIfAbsent(
                 new Target(url, trust),
-                unused -> builder()
+                _ -> builder()
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
                         .build());
@@ -182,7 +182,7 @@ public final class ServerEndpoint {
     /** The gRPC library would log an unknown host with a stack trace. */
     private void requireKnownHost() {
         try {
-            var unused = InetAddress.getAllByName(url.bareHost());
+            var _ = InetAddress.getAllByName(url.bareHost());
         } catch (UnknownHostException e) {
             throw Status.UNAVAILABLE
                     .withDescription("unknown host")

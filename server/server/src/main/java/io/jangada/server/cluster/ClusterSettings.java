@@ -120,7 +120,7 @@ public final class ClusterSettings {
 
     private <T> Map<T, List<NodeId>> groups(Function<SharedValues, T> value) {
         Map<T, List<NodeId>> groups = new LinkedHashMap<>();
-        announced.forEach((id, values) -> groups.computeIfAbsent(value.apply(values), unused -> new ArrayList<>())
+        announced.forEach((id, values) -> groups.computeIfAbsent(value.apply(values), _ -> new ArrayList<>())
                 .add(id));
         return groups;
     }

@@ -37,7 +37,7 @@ final class Deadlines {
     private void check(ScheduledExecutorService timer) {
         scheduled.set(false);
         long now = clock.nanoTime();
-        boolean unused = requests.removeIf(request -> request.endIfLate(now));
+        boolean _ = requests.removeIf(request -> request.endIfLate(now));
         if (!requests.isEmpty()) {
             schedule(timer);
         }

@@ -89,7 +89,7 @@ public final class Rebuild {
                     }
                     CompletableFuture<Long> pause = new CompletableFuture<>();
                     timer.schedule(() -> pause.complete(index), CHECK_MILLIS, TimeUnit.MILLISECONDS);
-                    return pause.thenCompose(unused -> barrierInEpoch(timer));
+                    return pause.thenCompose(_ -> barrierInEpoch(timer));
                 });
     }
 

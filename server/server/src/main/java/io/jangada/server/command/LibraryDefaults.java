@@ -41,7 +41,7 @@ public final class LibraryDefaults {
             throw new IOException("its files cannot be executed");
         }
         setIfAbsent("io.netty.native.workdir", folder.toString());
-        boolean unused = Epoll.isAvailable();
+        boolean _ = Epoll.isAvailable();
     }
 
     private static void setIfAbsent(String property, String value) {

@@ -64,7 +64,7 @@ public final class ServerCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (check) {
             Settings settings = ConfigReader.merge(file, SettingFlags.of(spec.commandLine()), System.getenv());
-            LogSettings unused = LogSettings.of(settings);
+            LogSettings _ = LogSettings.of(settings);
             return ServerProcess.check(
                     ConfigReader.read(null, settings, Map.of()),
                     spec.commandLine().getOut());

@@ -32,8 +32,8 @@ import picocli.CommandLine;
  * Runs a cluster of three members with TLS in this JVM, so that the JVM loads the classes of a server. Each member
  * serves {@link TrainingCalls}, the leadership moves, and the leader restarts.
  *
- * <p>With the option {@code -XX:AOTCacheOutput}, the JVM stores the classes in an archive, from which other
- * servers load them in half the time. The run also creates the {@link InstalledLibrary}.
+ * <p>With the option {@code -XX:AOTCacheOutput}, the JVM stores the classes in an archive, from which other servers
+ * load them in half the time. The run also creates the {@link InstalledLibrary}.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";

@@ -82,7 +82,7 @@ record InitialCluster(InitialMember self, List<InitialMember> members) {
             if (!all.add(url)) {
                 throw new IllegalArgumentException("two members have the same peer URL");
             }
-            named.computeIfAbsent(name, unused -> new ArrayList<>()).add(url);
+            named.computeIfAbsent(name, _ -> new ArrayList<>()).add(url);
         }
         return named;
     }

@@ -30,7 +30,7 @@ final class ConsoleFiles {
         if (!parts.matches()) {
             return null;
         }
-        return files.computeIfAbsent(name, unused -> {
+        return files.computeIfAbsent(name, _ -> {
             try {
                 String ofUplot = OF_UPLOT.get(name);
                 String text = ofUplot == null ? read(ConsoleFiles.class.getResourceAsStream(name)) : uplot(ofUplot);

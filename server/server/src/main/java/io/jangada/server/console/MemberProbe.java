@@ -150,7 +150,7 @@ final class MemberProbe implements AutoCloseable {
         }
         return CompletableFuture.runAsync(
                 () -> {
-                    var unused = AdminGrpc.newBlockingStub(withToken(known, token))
+                    var _ = AdminGrpc.newBlockingStub(withToken(known, token))
                             .withDeadlineAfter(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                             .transfer(TransferRequest.newBuilder()
                                     .setTarget(target)

@@ -47,7 +47,7 @@ final class BackupInput {
     /** Passes the uncompressed content to the reader of its format. */
     BackupInfo read(Path scratch, Reading<InputStream> ofJangada, Reading<FileChannel> ofEtcd) throws IOException {
         PushbackInputStream raw = new PushbackInputStream(source, GZIP_START.length) {
-            /** At 0, GZIPInputStream would ignore further members of the file that a slow pipe has yet to deliver. */
+            // At 0, GZIPInputStream would ignore further members of the file that a slow pipe has yet to deliver.
             @Override
             public int available() {
                 return 1;

@@ -63,7 +63,7 @@ final class StoreRepair {
         }
         try {
             Disk unlocked = new ForwardingDisk(RealDisk.open(folder.log())) {
-                /** The lock of the data folder already excludes other servers. */
+                // The lock of the data folder already excludes other servers.
                 @Override
                 public Closeable lockUnchanged(String name) {
                     return () -> {};

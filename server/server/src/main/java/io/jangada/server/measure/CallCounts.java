@@ -29,7 +29,7 @@ public final class CallCounts {
 
     public MethodCounts of(MethodDescriptor<?, ?> method) {
         MethodCounts known = methods.get(method);
-        return known != null ? known : methods.computeIfAbsent(method, unused -> new MethodCounts());
+        return known != null ? known : methods.computeIfAbsent(method, _ -> new MethodCounts());
     }
 
     /** Returns the counters that {@link #of} has created. */

@@ -168,7 +168,7 @@ public final class ClientBudget {
     }
 
     private Account create(InetAddress address, Executor executor) {
-        Holdings ofAddress = addresses.computeIfAbsent(address, unused -> new Holdings());
+        Holdings ofAddress = addresses.computeIfAbsent(address, _ -> new Holdings());
         ofAddress.connections++;
         Account account = new Account(this, address, ofAddress, executor);
         accounts.add(account);
@@ -224,7 +224,7 @@ public final class ClientBudget {
             if (releasedBytes > 4 * ALLOWANCE_BYTES) {
                 wake();
             } else {
-                boolean unused = account.wakeFirst();
+                boolean _ = account.wakeFirst();
             }
         }
     }

@@ -220,7 +220,7 @@ public abstract class Exchange {
             }
         });
         return new Listener() {
-            /** The pending response keeps this exchange and its headers in memory. */
+            // The pending response keeps this exchange and its headers in memory.
             @Override
             public void canceled() {
                 if (pending != null) {

@@ -51,7 +51,7 @@ public final class Http2Exchange extends Exchange {
 
     void begin(Routes routes) {
         // Netty keeps the bytes of a value, and also its string once that was used.
-        long unused = chargeHeaders(headers.iterator(), 2);
+        long _ = chargeHeaders(headers.iterator(), 2);
         listener = routes.begin(this);
     }
 

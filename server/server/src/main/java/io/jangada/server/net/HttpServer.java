@@ -137,7 +137,7 @@ public final class HttpServer implements AutoCloseable {
         @Override
         protected void initChannel(Channel channel) {
             connections.add(channel);
-            channel.closeFuture().addListener(unused -> connections.remove(channel));
+            channel.closeFuture().addListener(_ -> connections.remove(channel));
             if (closed) {
                 drop(channel);
                 return;

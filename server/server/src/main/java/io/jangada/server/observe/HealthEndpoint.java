@@ -59,8 +59,8 @@ final class HealthEndpoint {
     }
 
     private CompletableFuture<Response> after(CompletableFuture<?> read) {
-        return read.handle((unused, failure) ->
-                failure == null ? healthy() : unhealthy("RANGE ERROR:" + ReadChecks.reason(failure)));
+        return read.handle(
+                (_, failure) -> failure == null ? healthy() : unhealthy("RANGE ERROR:" + ReadChecks.reason(failure)));
     }
 
     private static Response healthy() {

@@ -39,7 +39,7 @@ final class HealthProbes {
         /** Returns the line of this check in the response. */
         CompletableFuture<Line> line(ScheduledExecutorService timer) {
             return run.apply(timer)
-                    .handle((unused, failure) -> failure == null
+                    .handle((_, failure) -> failure == null
                             ? new Line(true, "[+]" + name + " ok\n")
                             : new Line(false, "[-]" + name + " failed: " + ReadChecks.reason(failure) + "\n"));
         }
@@ -85,7 +85,7 @@ final class HealthProbes {
                 checks.stream().map(check -> check.line(exchange.eventLoop())).toList();
         boolean verbose = !exchange.parameters("verbose").isEmpty();
         return CompletableFuture.allOf(lines.toArray(CompletableFuture[]::new))
-                .thenApply(unused ->
+                .thenApply(_ ->
                         response(lines.stream().map(CompletableFuture::join).toList(), verbose));
     }
 

@@ -64,7 +64,7 @@ public final class RepetitionLimit extends TurboFilter {
         if (counts.size() >= MAX_KINDS && !counts.containsKey(kind)) {
             kind = new Kind(logger, level, "");
         }
-        Count count = counts.computeIfAbsent(kind, unused -> new Count());
+        Count count = counts.computeIfAbsent(kind, _ -> new Count());
         if (count.lines >= MAX_LINES || (trace && count.traces >= MAX_TRACES)) {
             count.leftOut++;
             return false;

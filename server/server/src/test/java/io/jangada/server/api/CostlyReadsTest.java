@@ -127,7 +127,7 @@ class CostlyReadsTest {
         assertThatThrownBy(() -> kv.range(FIRST)).hasMessageContaining("too many requests");
         // The event loop removes a canceled timer before it serves the next call.
         get();
-        // Java 17 skips a requested collection while a thread is in a critical region of JNI.
+        // Java can skip a requested collection while a thread is in a critical region of JNI.
         for (var marker = new WeakReference<>(new Object()); marker.get() != null; ) {
             System.gc();
         }

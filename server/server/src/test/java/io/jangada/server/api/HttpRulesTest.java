@@ -112,7 +112,7 @@ class HttpRulesTest {
 
     @Test
     void headersOfJsonCallsCanBeMetadata() throws IOException {
-        TestUsers unused = new TestUsers(port);
+        TestUsers _ = new TestUsers(port);
         String token = CLOSE + "Grpc-Metadata-Token: " + port.tokenOf("root") + "\r\n";
         assertThat(send(post("kv/range", token, KEY))).startsWith("HTTP/1.1 200");
         port.node().lead(NodeId.NONE, 4);

@@ -53,7 +53,7 @@ class KeyUsageTest {
 
     private void apply(int puts) {
         for (int i = 0; i < puts; i++) {
-            var unused = kv.put(
+            var _ = kv.put(
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
         }
     }

@@ -168,7 +168,7 @@ class LargeResponsesTest {
     private long allocatedByEventLoops() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("jangada-client") && !earlierThreads.contains(thread))
-                .mapToLong(thread -> THREADS.getThreadAllocatedBytes(thread.getId()))
+                .mapToLong(thread -> THREADS.getThreadAllocatedBytes(thread.threadId()))
                 .sum();
     }
 }

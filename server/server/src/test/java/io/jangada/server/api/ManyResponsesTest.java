@@ -89,7 +89,7 @@ class ManyResponsesTest {
         LeaderRequest request =
                 LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build();
         for (int i = 0; i < CLIENTS; i++) {
-            Socket unused = call("/v3electionpb.Election/Leader", request.toByteArray());
+            Socket _ = call("/v3electionpb.Election/Leader", request.toByteArray());
         }
         assertBoundedUntilClientsAreRevoked();
     }
@@ -104,7 +104,7 @@ class ManyResponsesTest {
                         .hasHeader())
                 .isTrue();
         for (int i = 0; i < CLIENTS; i++) {
-            Socket unused = call("Auth/RoleList", new byte[0]);
+            Socket _ = call("Auth/RoleList", new byte[0]);
         }
         assertBoundedUntilClientsAreRevoked();
     }

@@ -228,7 +228,7 @@ class MemoryLimitsTest {
         List<HttpRequestWriter> begun = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             HttpRequestWriter request = HttpRequest.streaming(headers("KV/Put"));
-            HttpResponse unused = web().execute(request);
+            HttpResponse _ = web().execute(request);
             request.write(HttpData.wrap(prefix(2 * MIB - 5)));
             begun.add(request);
         }

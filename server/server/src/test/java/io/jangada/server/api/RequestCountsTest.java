@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Limits the bytes that the client port and the store allocate for a request, and its calls of the node. The limits are
- * 10 to 20 % above the counts on Java 17. Lower them with each saving.
+ * 10 to 20 % above the measured counts. Lower them with each saving.
  */
 @Isolated
 @Timeout(120)
@@ -109,7 +109,7 @@ class RequestCountsTest {
         }
         long[] threads = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("jangada-") && !earlierThreads.contains(thread))
-                .mapToLong(Thread::getId)
+                .mapToLong(Thread::threadId)
                 .toArray();
         long[] bytes = new long[51];
         long calls = port.node().calls();

@@ -41,7 +41,7 @@ class RequestFieldsTest {
     private static final Map<List<Object>, String> OUTCOMES_OF_EXAMPLES = new ConcurrentHashMap<>();
     private static final Set<String> REPEATED = ConcurrentHashMap.newKeySet();
 
-    private record Case(String method, String example, String path, String value, String context) {
+    record Case(String method, String example, String path, String value, String context) {
         @Override
         public String toString() {
             return method + " " + path + " " + value + " " + context;

@@ -154,7 +154,7 @@ class RequestLimitsTest {
 
     @Test
     void credentialsAreCheckedBeforeALargeBodyIsParsed() throws IOException {
-        TestUsers unused = new TestUsers(port);
+        TestUsers _ = new TestUsers(port);
         byte[] malformed = new byte[100_000];
         assertThat(call("KV/Put", message(0, malformed))).endsWith("user name is empty");
         assertThat(call("Watch/Watch", compressed(malformed))).endsWith("user name is empty");

@@ -27,7 +27,7 @@ class EtcdFlagsPageTest {
     void theTableHasEachFlagOnceWithItsResult() throws IOException {
         List<Row> rows = rows();
         assertThat(rows).extracting(Row::flag).doesNotHaveDuplicates().containsAll(EtcdFlags.names());
-        ServerConfig defaults = EtcdSettings.read(Map.of(), Map.of(), unused -> {});
+        ServerConfig defaults = EtcdSettings.read(Map.of(), Map.of(), _ -> {});
         CommandLine command = EtcdCommand.commandLine(Map.of());
         for (Row row : rows) {
             String flag = row.flag();
@@ -43,14 +43,14 @@ class EtcdFlagsPageTest {
             assertThat(Setting.ofKey(flag)).isEmpty();
             assertThat(rule.map(EtcdFlags.Rule::reason)).as(flag).contains(row.reason());
             if (row.result().equals("no effect")) {
-                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {}))
+                assertThat(EtcdSettings.read(Map.of(flag, "true"), Map.of(), _ -> {}))
                         .isEqualTo(defaults);
             } else {
                 assertThat(row.result()).startsWith("rejected");
-                assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, "true"), Map.of(), unused -> {}))
+                assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, "true"), Map.of(), _ -> {}))
                         .hasMessageEndingWith(row.reason());
                 for (String harmless : names(row.result())) {
-                    assertThat(EtcdSettings.read(Map.of(flag, harmless), Map.of(), unused -> {}))
+                    assertThat(EtcdSettings.read(Map.of(flag, harmless), Map.of(), _ -> {}))
                             .isEqualTo(defaults);
                 }
             }

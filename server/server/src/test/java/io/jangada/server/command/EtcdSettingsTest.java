@@ -37,7 +37,7 @@ class EtcdSettingsTest {
 
     @Test
     void theDefaultsAreThoseOfEtcd() {
-        ServerConfig config = EtcdSettings.read(Map.of(), Map.of(), unused -> {});
+        ServerConfig config = EtcdSettings.read(Map.of(), Map.of(), _ -> {});
         assertThat(config.name()).isEqualTo("default");
         assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(2379);
@@ -47,21 +47,21 @@ class EtcdSettingsTest {
     @Test
     void onlyFoldersOfEarlierReleasesKeepTheFormatOfTheirBackups() throws IOException {
         Map<String, String> flags = Map.of("data-dir", folder.toString());
-        ServerConfig first = EtcdSettings.read(flags, Map.of(), unused -> {});
+        ServerConfig first = EtcdSettings.read(flags, Map.of(), _ -> {});
         assertThat(first.limits().backups().forEtcd()).isTrue();
         new IdentityFile(folder).write(Identity.ofFounder(first));
-        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {})
+        assertThat(EtcdSettings.read(flags, Map.of(), _ -> {})
                         .limits()
                         .backups()
                         .forEtcd())
                 .isTrue();
-        assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"), unused -> {})
+        assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"), _ -> {})
                         .limits()
                         .backups()
                         .forEtcd())
                 .isFalse();
         Files.writeString(folder.resolve("MEMBER"), "format=1\nname=default\n");
-        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {})
+        assertThat(EtcdSettings.read(flags, Map.of(), _ -> {})
                         .limits()
                         .backups()
                         .forEtcd())
@@ -78,7 +78,7 @@ class EtcdSettingsTest {
                         "ETCD_DATA_DIR", "",
                         "JANGADA_NAME", "other",
                         "PATH", "/bin"),
-                unused -> {});
+                _ -> {});
         assertThat(config.name()).isEqualTo("n2");
         assertThat(config.dataDir()).isEqualTo(Path.of("n2.etcd"));
         assertThat(config.members())
@@ -95,16 +95,16 @@ class EtcdSettingsTest {
                 "listen-client-urls", "https://192.0.2.1:1,http://192.0.2.1:2",
                 "listen-peer-urls", "http://0.0.0.0:3",
                 "auto-tls", "true");
-        assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).listenClientUrls())
+        assertThat(EtcdSettings.read(flags, Map.of(), _ -> {}).listenClientUrls())
                 .hasSize(2);
-        assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of("ETCD_INSECURE", "false"), unused -> {}))
+        assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of("ETCD_INSECURE", "false"), _ -> {}))
                 .hasMessageContaining("does not check its callers");
     }
 
     /** Etcd rejects this too, because neither of the values would be expected. */
     @Test
     void aSettingIsNotBothAFlagAndAVariable() {
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of("name", "a"), Map.of("ETCD_NAME", "b"), unused -> {}))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("name", "a"), Map.of("ETCD_NAME", "b"), _ -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("both the flag --name and the environment variable ETCD_NAME are set. Remove one of them");
     }
@@ -120,7 +120,7 @@ class EtcdSettingsTest {
             force-new-cluster   | true            | jangada recover
             """)
     void aMissingFeatureIsReported(String flag, String value, String reason) {
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, value), Map.of(), _ -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("flag --" + flag + ": " + flag + " '" + value + "' cannot be used: ")
                 .hasMessageContaining(reason);
@@ -146,14 +146,12 @@ class EtcdSettingsTest {
         "unknown-to-this-version, x"
     })
     void otherValuesAreAccepted(String flag, String value) {
-        assertThat(EtcdSettings.read(Map.of(flag, value), Map.of(), unused -> {}))
+        assertThat(EtcdSettings.read(Map.of(flag, value), Map.of(), _ -> {}))
                 .usingRecursiveComparison()
                 .ignoringFields("given")
-                .isEqualTo(EtcdSettings.read(Map.of(), Map.of(), unused -> {}))
+                .isEqualTo(EtcdSettings.read(Map.of(), Map.of(), _ -> {}))
                 .isEqualTo(EtcdSettings.read(
-                        Map.of(),
-                        Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value),
-                        unused -> {}));
+                        Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value), _ -> {}));
     }
 
     @Test
@@ -170,7 +168,7 @@ class EtcdSettingsTest {
                 .containsExactly("stderr", "a.log");
         assertThatThrownBy(() -> log(Map.of("log-level", "loud")))
                 .hasMessageContainingAll("flag --log-level", "debug, info, warn or error");
-        assertThat(EtcdSettings.read(Map.of("warning-unary-request-duration", "2s"), Map.of(), unused -> {})
+        assertThat(EtcdSettings.read(Map.of("warning-unary-request-duration", "2s"), Map.of(), _ -> {})
                         .limits()
                         .slowRequest())
                 .hasSeconds(2);
@@ -196,10 +194,10 @@ class EtcdSettingsTest {
         ServerConfig config = EtcdSettings.read(
                 Map.of("config-file", file.toString(), "name", "from-flag"),
                 Map.of("ETCD_NAME", "from-environment"),
-                unused -> {});
+                _ -> {});
         assertThat(config.name()).isEqualTo("from-file");
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(3001, 3002);
-        assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {}))
+        assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString()), _ -> {}))
                 .isEqualTo(config);
     }
 
@@ -212,7 +210,7 @@ class EtcdSettingsTest {
             """)
     void anErrorInAFileHasItsLine(String content, String reason) throws IOException {
         Path file = file("# a comment\n" + content + "\n");
-        assertThatThrownBy(() -> EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {}))
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), _ -> {}))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(file + ":2: " + reason);
     }
@@ -227,7 +225,7 @@ class EtcdSettingsTest {
                   trusted-ca-file: ca.crt
                   client-cert-auth: true
                 """);
-        PeerTlsSettings tls = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {})
+        PeerTlsSettings tls = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), _ -> {})
                 .security()
                 .peers();
         assertThat(tls)
@@ -240,7 +238,7 @@ class EtcdSettingsTest {
                                         "peer-key-file", "n1.key",
                                         "peer-client-cert-auth", "true"),
                                 Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"),
-                                unused -> {})
+                                _ -> {})
                         .security()
                         .peers());
     }
@@ -264,7 +262,7 @@ class EtcdSettingsTest {
                 auto-tls: true
                 cipher-suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305]
                 """);
-        ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), unused -> {});
+        ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of(), _ -> {});
         assertThat(config.limits().watchProgressInterval()).hasSeconds(5);
         assertThat(config.storage().catchUpEntries()).isEqualTo(7);
         assertThat(config.members()).extracting(InitialMember::name).containsExactly("n1");
@@ -279,13 +277,12 @@ class EtcdSettingsTest {
                 Map.of("data-dir", folder.toString(), "initial-cluster", "other=http://127.0.0.1:1"),
                 Map.of("data-dir", folder.toString(), "initial-cluster-state", "old"));
         for (Map<String, String> flags : cases) {
-            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of(), unused -> {}))
+            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of(), _ -> {}))
                     .isInstanceOf(ConfigException.class);
         }
         Files.createFile(folder.resolve(ServerConfig.IDENTITY_FILE));
         for (Map<String, String> flags : cases) {
-            assertThat(EtcdSettings.read(flags, Map.of(), unused -> {}).members())
-                    .hasSize(1);
+            assertThat(EtcdSettings.read(flags, Map.of(), _ -> {}).members()).hasSize(1);
         }
     }
 

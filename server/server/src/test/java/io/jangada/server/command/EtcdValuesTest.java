@@ -127,7 +127,7 @@ class EtcdValuesTest {
     void anEmptyFlagDoesNotHideTheFileOfTheVariable() throws IOException {
         Files.writeString(file, "name: a");
         ServerConfig config =
-                EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()), unused -> {});
+                EtcdSettings.read(Map.of("config-file", ""), Map.of("ETCD_CONFIG_FILE", file.toString()), _ -> {});
         assertThat(config.name()).isEqualTo("a");
     }
 

@@ -90,8 +90,7 @@ class StartErrorTest {
                 prefix + "trusted-ca-file",
                 wrong);
 
-        assertThatThrownBy(() ->
-                        JangadaServer.start(EtcdSettings.read(flags, Map.of(), unused -> {}), new IgnoredEvents()))
+        assertThatThrownBy(() -> JangadaServer.start(EtcdSettings.read(flags, Map.of(), _ -> {}), new IgnoredEvents()))
                 .hasMessageContaining("contains no");
         assertThat(folder.resolve("data")).doesNotExist();
     }

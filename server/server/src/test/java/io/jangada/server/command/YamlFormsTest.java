@@ -150,7 +150,7 @@ class YamlFormsTest {
 
     private ServerConfig etcd(String content) {
         return withoutSources(
-                EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of(), unused -> {}));
+                EtcdSettings.read(Map.of("config-file", write(content).toString()), Map.of(), _ -> {}));
     }
 
     /** The forms of the settings and their lines differ. */

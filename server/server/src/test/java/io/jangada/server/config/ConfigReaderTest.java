@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -311,7 +312,7 @@ class ConfigReaderTest {
     @CsvSource({"UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false", "UTF-8,true", "UTF-8,false"})
     void aFileMayBeInUtf8OrUtf16(String charset, boolean marked) throws IOException {
         String text = (marked ? "\uFEFF" : "") + "name: n1\r\ninitial-cluster-token: São João\r\n";
-        Path file = Files.write(folder.resolve("windows.yaml"), text.getBytes(charset));
+        Path file = Files.write(folder.resolve("windows.yaml"), text.getBytes(Charset.forName(charset)));
         ServerConfig config = read(file, Map.of(), Map.of());
         assertThat(config.name()).isEqualTo("n1");
         assertThat(config.clusterToken()).isEqualTo("São João");

@@ -116,7 +116,7 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
         nodes.forEach(TestNode::assemble);
         nodes.forEach(TestNode::start);
         // The first election needs all nodes, and the test may stop one at once.
-        TestNode<R, M> unused = await(
+        TestNode<R, M> _ = await(
                 "the nodes have not founded their group",
                 () -> nodes.stream().filter(TestNode::isPastFounding).findAny());
     }
@@ -206,7 +206,7 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
     /** Waits until this node knows the leader. Returns at once if it cannot reach a majority. */
     void awaitLeaderOf(TestNode<R, M> node) {
         if (reachesMajority(node)) {
-            TestNode<R, M> unused = await(
+            TestNode<R, M> _ = await(
                     node + " has not found the leader",
                     () -> findLeader().filter(leader -> {
                         NodeStatus status = node.status();
@@ -309,8 +309,7 @@ public final class TestCluster<R extends @Nullable Object, M extends StateMachin
 
     private void change(MembershipStep step) {
         events.add("change the members: " + step);
-        MembershipAt unused =
-                get("change the members", leader().raft().changeMembership(MembershipChange.of(step), LIMIT));
+        MembershipAt _ = get("change the members", leader().raft().changeMembership(MembershipChange.of(step), LIMIT));
     }
 
     /**

@@ -364,7 +364,7 @@ class SharedLogRulesTest {
             SimDisk shared = disk.copy();
             SharedLog converting = open(shared);
             shared.setFaults(Faults.powerFailureAfter(shared.operations() + operations));
-            var unused = catchThrowable(() -> converting.open(ONE, folder));
+            var _ = catchThrowable(() -> converting.open(ONE, folder));
             long from = shared.unsyncedFiles().isEmpty() ? 0 : shared.unsyncedFrom(lastSegment());
             shared.setFaults(Faults.NONE);
             shared.crash(new Survival() {

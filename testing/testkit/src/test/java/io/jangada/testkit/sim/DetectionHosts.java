@@ -159,7 +159,7 @@ final class DetectionHosts {
                 running = RaftHost.builder()
                         .self(id, address())
                         .environment(this)
-                        .transport(unused -> this)
+                        .transport(_ -> this)
                         .segmentBytes(64 << 10)
                         .spreadLeaders(false)
                         .start();

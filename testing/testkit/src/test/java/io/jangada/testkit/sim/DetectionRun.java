@@ -127,13 +127,13 @@ final class DetectionRun {
         }
         rig.pass(chance.between(2_000 * MILLISECOND, 5_000 * MILLISECOND));
         if (load == Load.ONE_COMMAND) {
-            var unused = client.node().propose(PLAIN);
+            var _ = client.node().propose(PLAIN);
             rig.pass(chance.between(0, (chance.chance(0.5) ? 5 : 600) * MILLISECOND));
         }
     }
 
     private void keepBusy(Host client, GroupId group, long maxPauseNanos) {
-        var unused = client.node(group).propose(PLAIN);
+        var _ = client.node(group).propose(PLAIN);
         rig.time.after(chance.between(1, maxPauseNanos), () -> keepBusy(client, group, maxPauseNanos));
     }
 
@@ -148,7 +148,7 @@ final class DetectionRun {
             }
             case BLOCKED_LOOP -> {
                 victim.loopBlocks = true;
-                var unused = victim.node().readBarrier();
+                var _ = victim.node().readBarrier();
                 expectLossOfVictim();
             }
             case STOPPED_REPLICA -> {
@@ -159,7 +159,7 @@ final class DetectionRun {
             case LOST_FOUNDING -> foundWithLoss();
             case HANGING_DISK -> {
                 victim.diskHangs = true;
-                var unused = leader.node().propose(MARK);
+                var _ = leader.node().propose(MARK);
                 expect("status", () -> victim.status().disk().stall().isThere());
                 expectNewLeader();
             }
@@ -237,7 +237,7 @@ final class DetectionRun {
 
     private void loseAroundCommand(BiPredicate<GroupId, Message> kind) {
         long endNanos = loseForAWhile(kind);
-        var unused = leader.node().propose(MARK);
+        var _ = leader.node().propose(MARK);
         awaited.add(new Sign("all apply", endNanos, () -> rig.hosts.stream().allMatch(host -> host.marks > 0)));
     }
 

@@ -61,7 +61,7 @@ class PlantedDivergenceTest {
             boolean hasTable = inSessions && (self.equals(planted) || seed % 5 != 0 || self.value() != 1);
             SimProcess process =
                     LocalNodeProcess.start(machine.withStateMachine(withDice(machine, self.equals(planted), hasTable)));
-            Observation unused = process.node().observe(StateComparison.class, alarms::add);
+            Observation _ = process.node().observe(StateComparison.class, alarms::add);
             return process;
         });
         assertThat(report.ok()).as("seed %d: %s", seed, report.violation()).isEqualTo(alarms.isEmpty());

@@ -27,7 +27,7 @@ final class ArchiveUpgradeTest {
         Release old = Release.last();
         String url = "file:" + folder.resolve("archive");
         List<String> flags = List.of("--backup-url=" + url, "--backup-interval=200ms");
-        try (RealCluster cluster = RealCluster.start(old, 2, folder, flags, unused -> {})) {
+        try (RealCluster cluster = RealCluster.start(old, 2, folder, flags, _ -> {})) {
             awaitArchived(cluster);
             putUnder(cluster, 0, 2);
             upgrade(cluster, 0);

@@ -87,7 +87,7 @@ final class ErasedMemberTest {
         try (ChildProcess dev = ChildProcess.start(command, folder, Map.of(), folder.resolve(log))) {
             Waiting.until("the cluster runs", LIMIT, () -> dev.log().contains("/console"), dev::log);
             dev.terminate();
-            int unused = dev.awaitExit(LIMIT);
+            int _ = dev.awaitExit(LIMIT);
         }
     }
 }

@@ -47,10 +47,10 @@ final class FileDamage {
 
     private static String apply(Path file, int at, Random random) throws IOException {
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            switch (random.nextInt(4)) {
+            return switch (random.nextInt(4)) {
                 case 0 -> {
                     open.setLength(at);
-                    return "truncated to " + at + " bytes";
+                    yield "truncated to " + at + " bytes";
                 }
                 case 1 -> {
                     byte[] noise = new byte[SECTOR_BYTES];
@@ -58,16 +58,16 @@ final class FileDamage {
                     int start = at - at % SECTOR_BYTES;
                     open.seek(start);
                     open.write(noise, 0, (int) Math.min(SECTOR_BYTES, open.length() - start));
-                    return "random data in the sector at offset " + start;
+                    yield "random data in the sector at offset " + start;
                 }
                 default -> {
                     open.seek(at);
                     int value = open.read() ^ (1 << random.nextInt(8));
                     open.seek(at);
                     open.write(value);
-                    return "a bit flipped at offset " + at;
+                    yield "a bit flipped at offset " + at;
                 }
-            }
+            };
         }
     }
 

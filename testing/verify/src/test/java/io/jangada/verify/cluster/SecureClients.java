@@ -161,7 +161,7 @@ final class SecureClients implements AutoCloseable {
         ByteString valueBytes = ByteString.copyFromUtf8(value);
         running.readLock().lock();
         try {
-            var unused = kv(writer)
+            var _ = kv(writer)
                     .put(PutRequest.newBuilder()
                             .setKey(keyBytes)
                             .setValue(valueBytes)

@@ -41,7 +41,7 @@ final class ServerUpgradeTest {
     @Test
     void aClusterUpgradesMemberByMemberAndGoesBack(@TempDir Path folder) throws IOException {
         String backup = folder.resolve("backup").toString();
-        try (RealCluster cluster = RealCluster.start(old, 3, folder, SMALL_LOG, unused -> {});
+        try (RealCluster cluster = RealCluster.start(old, 3, folder, SMALL_LOG, _ -> {});
                 MemberChannels channels = new MemberChannels(cluster.endpoints());
                 Workload load = Workload.start(channels, recorder, CLIENTS, Duration.ofSeconds(3))) {
             Operator operator = new Operator(cluster, channels);

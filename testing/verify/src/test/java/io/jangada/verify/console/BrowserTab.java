@@ -110,7 +110,7 @@ final class BrowserTab implements AutoCloseable {
     }
 
     private CompletableFuture<JsonObject> answerTo(int id) {
-        return answers.computeIfAbsent(id, unused -> new CompletableFuture<>());
+        return answers.computeIfAbsent(id, _ -> new CompletableFuture<>());
     }
 
     private JsonObject send(String method, Map<String, ?> parameters) {

@@ -220,7 +220,7 @@ class ConsolePageTest {
             for (int i = first; i < first + 125; i++) {
                 batch.addSuccess(RequestOp.newBuilder().setRequestPut(putOf("/jobs/%07d".formatted(i), "queued")));
             }
-            var unused = server.kv().txn(batch.build());
+            var _ = server.kv().txn(batch.build());
         }
         put("/app/config", "first");
         put("/app/config", JSON);
@@ -235,7 +235,7 @@ class ConsolePageTest {
     }
 
     private void put(String key, String value) {
-        var unused = server.kv().put(putOf(key, value).build());
+        var _ = server.kv().put(putOf(key, value).build());
     }
 
     private List<KeyValue> get(String key) {
@@ -370,7 +370,7 @@ class ConsolePageTest {
                             .setID(id)
                             .setTTL(3600)
                             .build());
-            var unused = server.kv()
+            var _ = server.kv()
                     .put(putOf("/locks/deploy/" + Long.toHexString(id), "")
                             .setLease(lease.getID())
                             .build());
@@ -400,7 +400,7 @@ class ConsolePageTest {
         }
         for (AlarmRequest.AlarmAction action :
                 List.of(AlarmRequest.AlarmAction.ACTIVATE, AlarmRequest.AlarmAction.DEACTIVATE)) {
-            var unused = server.maintenance()
+            var _ = server.maintenance()
                     .alarm(AlarmRequest.newBuilder()
                             .setAction(action)
                             .setAlarm(AlarmType.NOSPACE)
@@ -470,7 +470,7 @@ class ConsolePageTest {
         tab.awaitText(".timeline", leader + " is the leader of term " + tab.text(".figures :nth-child(2) dd"));
         ServerEndpoint survivor = node(2);
         for (int i = 0; i < 12; i++) {
-            var unused = survivor.kv().put(putOf("/app/count", "" + i).build());
+            var _ = survivor.kv().put(putOf("/app/count", "" + i).build());
         }
         tab.await("document.querySelectorAll('[data-name=n1] .cells .missing').length >= 12");
         tab.picture("cluster");

@@ -22,7 +22,7 @@ record KeySteps(BrowserTab tab, ServerEndpoint server) {
         survivesBadValues();
         keepsLineEndings();
         searches(jobs);
-        var unused = server.kv()
+        var _ = server.kv()
                 .deleteRange(DeleteRangeRequest.newBuilder()
                         .setKey(utf8("/steps/"))
                         .setRangeEnd(utf8("/steps0"))
@@ -51,7 +51,7 @@ record KeySteps(BrowserTab tab, ServerEndpoint server) {
     }
 
     private void put(String name, ByteString value) {
-        var unused = server.kv()
+        var _ = server.kv()
                 .put(PutRequest.newBuilder()
                         .setKey(utf8("/steps/" + name))
                         .setValue(value)

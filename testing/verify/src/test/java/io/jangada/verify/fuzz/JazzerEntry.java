@@ -20,7 +20,7 @@ public final class JazzerEntry {
                 .asSubclass(FuzzTarget.class)
                 .getDeclaredConstructor()
                 .newInstance();
-        AutoCloseable unused = BugDetectors.allowNetworkConnections(target::listensOn);
+        AutoCloseable _ = BugDetectors.allowNetworkConnections(target::listensOn);
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {

@@ -36,7 +36,7 @@ final class JsonTarget implements FuzzTarget {
                 // The result must be a valid message of the method.
                 CodedInputStream encoded = CodedInputStream.newInstance(message.nioBuffer());
                 encoded.setRecursionLimit(Integer.MAX_VALUE);
-                var unused = DynamicMessage.parseFrom(SampleRequests.typeOf(method), encoded);
+                var _ = DynamicMessage.parseFrom(SampleRequests.typeOf(method), encoded);
             }
         });
     }

@@ -80,7 +80,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
 
     /** Replaces the addresses that the simulator's operator gives to members by those of servers. */
     MembershipAt described(MembershipAt latest) {
-        return described.computeIfAbsent(latest, unused -> {
+        return described.computeIfAbsent(latest, _ -> {
             Membership all = latest.membership();
             SortedMap<NodeId, MemberInfo> info = new TreeMap<>(all.info());
             all.members().stream()

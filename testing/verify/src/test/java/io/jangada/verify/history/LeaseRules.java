@@ -49,8 +49,7 @@ final class LeaseRules {
         TreeMap<Long, Set<Long>> reported = new TreeMap<>();
         for (LeaseCall call : history.leaseCalls()) {
             if (call.isOver()) {
-                reported.computeIfAbsent(call.revision(), unused -> new TreeSet<>())
-                        .add(call.lease());
+                reported.computeIfAbsent(call.revision(), _ -> new TreeSet<>()).add(call.lease());
                 checkTime(call.lease(), call.answeredNanos(), "a client learned that it had ended");
             }
         }
@@ -97,7 +96,7 @@ final class LeaseRules {
     }
 
     private Set<Bytes> keysOf(long lease) {
-        return attached.computeIfAbsent(lease, unused -> new TreeSet<>());
+        return attached.computeIfAbsent(lease, _ -> new TreeSet<>());
     }
 
     /** Returns whether a client may have deleted the key in this revision. */

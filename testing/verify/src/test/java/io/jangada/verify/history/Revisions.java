@@ -57,10 +57,9 @@ final class Revisions {
         KeyValue kv = event.kv();
         Change received = event.deletion() ? Change.delete(kv.key()) : Change.put(kv.key(), kv.value(), kv.lease());
         long revision = kv.modRevision();
-        Map<Bytes, Change> known = changes.computeIfAbsent(revision, unused -> new TreeMap<>());
-        Change expected = writes.containsKey(revision)
-                ? known.get(kv.key())
-                : known.computeIfAbsent(kv.key(), unused -> received);
+        Map<Bytes, Change> known = changes.computeIfAbsent(revision, _ -> new TreeMap<>());
+        Change expected =
+                writes.containsKey(revision) ? known.get(kv.key()) : known.computeIfAbsent(kv.key(), _ -> received);
         if (!received.equals(expected)) {
             violations.add(watcher + " received \"" + received + "\" in revision " + revision
                     + ", but other clients know it as " + known.values());

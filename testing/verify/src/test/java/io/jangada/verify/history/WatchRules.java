@@ -56,7 +56,7 @@ final class WatchRules {
         Set<Long> inThisResponse = new HashSet<>();
         for (WatchEvent event : response.events()) {
             long revision = event.kv().modRevision();
-            Set<Bytes> keys = received.computeIfAbsent(revision, unused -> new HashSet<>());
+            Set<Bytes> keys = received.computeIfAbsent(revision, _ -> new HashSet<>());
             if (!keys.add(event.kv().key())) {
                 report(response, revision, "twice");
             } else if (revision < last) {

@@ -61,7 +61,7 @@ final class ReplicaMoves {
 
     private void move(int group, Random random) {
         List<Integer> members = new ArrayList<>(hostsOf(group));
-        int from = members.remove(random.nextInt(members.size()));
+        int from = members.remove(/* index */ random.nextInt(members.size()));
         int to = spareHosts.get(group);
         hosts.order(to, "join " + group);
         hosts.order(members.get(random.nextInt(members.size())), "replace " + group + " " + from + " " + to);

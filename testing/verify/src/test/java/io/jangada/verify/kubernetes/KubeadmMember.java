@@ -137,7 +137,7 @@ final class KubeadmMember implements AutoCloseable {
     void stop() {
         ChildProcess running = requireNonNull(process);
         running.terminate();
-        int unused = running.awaitExit(LIMIT);
+        int _ = running.awaitExit(LIMIT);
     }
 
     /** Returns the output of all processes that this member has had. */

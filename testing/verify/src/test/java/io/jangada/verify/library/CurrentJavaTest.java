@@ -53,8 +53,7 @@ final class CurrentJavaTest {
         Stream<Path> homes = chosen == null
                 ? Stream.of(newestJava())
                 : Stream.of(chosen.split(File.pathSeparator)).map(Path::of);
-        return homes.flatMap(home -> Stream.of(false, true)
-                .map(denied -> Arguments.of(home, denied)));
+        return homes.flatMap(home -> Stream.of(false, true).map(denied -> Arguments.of(home, denied)));
     }
 
     private static Path newestJava() {
@@ -122,7 +121,7 @@ final class CurrentJavaTest {
         /** Each of gRPC, JSON and the metrics has its own libraries. */
         static void use(String address) throws IOException {
             ByteString text = ByteString.copyFromUtf8("red");
-            var unused = ServerEndpoint.parse(address, LIMIT)
+            var _ = ServerEndpoint.parse(address, LIMIT)
                     .kv()
                     .put(PutRequest.newBuilder().setKey(text).setValue(text).build());
             URLConnection range =

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests how the launcher finds the memory of a server and divides it. A script in place of Java prints the options. */
 final class LauncherTest {
     private final Path folder;
-    private int javaVersion = 17;
+    private int javaVersion = 25;
 
     LauncherTest(@TempDir Path folder) {
         this.folder = folder;

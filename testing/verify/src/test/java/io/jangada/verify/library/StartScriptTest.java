@@ -52,7 +52,7 @@ final class StartScriptTest {
         Path script = program("jangada", "");
         Files.writeString(script, Files.readString(SourceTree.root().resolve("jangada")));
         Files.createSymbolicLink(folder.resolve("deploy"), SourceTree.root().resolve("deploy"));
-        program("jdk/bin/java", "echo 'version \"17\"'");
+        program("jdk/bin/java", "echo 'version \"25\"'");
         Path maven = program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
         for (String module :
                 "server/server server/cli bench/benchmarks bench/others testing/testkit testing/labs".split(" ")) {

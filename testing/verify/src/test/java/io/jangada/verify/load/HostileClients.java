@@ -86,7 +86,7 @@ final class HostileClients {
             } catch (IOException e) {
                 // The server may close the connection of such a client.
             }
-            boolean unused = stopped.await(HOLD_SECONDS, TimeUnit.SECONDS);
+            boolean _ = stopped.await(HOLD_SECONDS, TimeUnit.SECONDS);
             round.close();
             rounds.remove(round);
         }

@@ -54,7 +54,7 @@ record IndexFiller(MemberChannels channels, List<Integer> members, List<Shape> s
     private void write(Shape shape, int member) {
         KVGrpc.KVBlockingStub kv = channels.kv(member, LIMIT).withMaxInboundMessageSize(Integer.MAX_VALUE);
         ByteString prefix = key(4);
-        Object unused = switch (shape) {
+        Object _ = switch (shape) {
             case SHORT_KEYS -> kv.txn(puts(prefix, 0));
             case LONG_KEYS -> kv.put(put(key((int) Math.pow(LARGEST_BYTES, 0.5 + random.nextDouble() / 2)), 0));
             case VERSIONS -> kv.txn(puts(ByteString.copyFromUtf8("k"), 0));

@@ -61,19 +61,19 @@ public final class RealCluster implements KvTarget {
      * nodes are the last ones in {@link #nodes}.
      */
     public static RealCluster start(int size, int spares, Path folder, List<String> flags) {
-        return create(size, spares, folder, flags, unused -> {}).started();
+        return create(size, spares, folder, flags, _ -> {}).started();
     }
 
     /** Starts a cluster whose nodes have additional flags and environment variables. */
     public static RealCluster start(int size, Path folder, List<String> flags, Map<String, String> environment) {
-        RealCluster cluster = create(size, 0, folder, flags, unused -> {});
+        RealCluster cluster = create(size, 0, folder, flags, _ -> {});
         cluster.nodes.forEach(node -> node.setEnvironment(environment));
         return cluster.started();
     }
 
     /** Returns a cluster whose nodes the caller starts. */
     public static RealCluster unstarted(int size, Path folder, List<String> flags) {
-        return create(size, 0, folder, flags, unused -> {});
+        return create(size, 0, folder, flags, _ -> {});
     }
 
     /** Starts a {@linkplain #startPrepared prepared} cluster of an earlier release. */
@@ -117,7 +117,7 @@ public final class RealCluster implements KvTarget {
 
     /** Starts a cluster that can be partitioned, and waits until all nodes serve. */
     public static RealCluster startWithLinks(int size, Path folder, String... flags) {
-        return startWithLinks(size, folder, "http", unused -> List.of(flags));
+        return startWithLinks(size, folder, "http", _ -> List.of(flags));
     }
 
     /**

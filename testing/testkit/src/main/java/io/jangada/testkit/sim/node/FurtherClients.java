@@ -39,7 +39,7 @@ public final class FurtherClients {
     /** Proposes so many large commands at once that a host with little memory must reject some. */
     public void flood(RaftNode<?> node) {
         for (int left = FLOOD_COMMANDS; left > 0; left--) {
-            CompletableFuture<?> unused = propose(node, FLOOD_BYTES);
+            CompletableFuture<?> _ = propose(node, FLOOD_BYTES);
         }
     }
 

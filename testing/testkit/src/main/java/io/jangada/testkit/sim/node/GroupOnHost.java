@@ -163,7 +163,7 @@ public final class GroupOnHost {
     void takeSnapshot() {
         RaftNode<?> node = node();
         if (node != null) {
-            CompletableFuture<?> unused = node.takeSnapshot();
+            CompletableFuture<?> _ = node.takeSnapshot();
         }
     }
 
@@ -235,7 +235,7 @@ public final class GroupOnHost {
         Jangada<?> builder = id.value() % 2 == 0 ? running.group(id) : running.group(id, machine);
         configure(builder);
         // As documented, a group that the host lists restarts without settings for its members.
-        RaftNode<?> unused = (listed ? builder : builder.membership(initial)).start();
+        RaftNode<?> _ = (listed ? builder : builder.membership(initial)).start();
     }
 
     private SimStateMachine newStateMachine() {

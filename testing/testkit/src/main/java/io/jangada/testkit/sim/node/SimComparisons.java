@@ -19,7 +19,7 @@ record SimComparisons(SimWorld world, Map<NodeId, ObservedProcess> processes) {
     /** The simulated state machine is deterministic, so each alarm is a violation. */
     static void watch(ObservedProcess process) {
         try {
-            Observation unused = process.node()
+            Observation _ = process.node()
                     .observe(StateComparison.class, alarm -> process.report("Divergence", "finds that " + alarm));
         } catch (UnsupportedOperationException e) {
             process.trace("unsupported");
