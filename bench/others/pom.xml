@@ -24,7 +24,7 @@
     <jraft.version>1.4.1</jraft.version>
     <kryo.version>5.7.1</kryo.version>
     <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
 
     <!-- The versions that SOFAJRaft uses. The parent would otherwise replace them by those of Jangada. -->
