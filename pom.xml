@@ -421,7 +421,7 @@
             <environmentVariables>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
             </environmentVariables>
-            <argLine>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
             </includes>

@@ -10,6 +10,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Turns exceptions of the SDK into messages. These have no cause, because its text can contain credentials. */
@@ -43,8 +44,19 @@ record S3Errors(String place) {
         String message = "cannot " + action + " the archive " + place + ": " + reason(failure);
         boolean temporary = failure instanceof S3Exception refused
                 ? refused.statusCode() >= 500 || refused.isThrottlingException()
-                : failure instanceof SdkClientException;
+                : isUnanswered(failure);
         return temporary ? new StoreUnreachableException(message) : new ArchiveException(message);
+    }
+
+    /** Returns whether the answer is missing or truncated. The SDK does not wrap a failure at its first byte. */
+    static boolean isUnanswered(RuntimeException failure) {
+        return failure instanceof SdkClientException
+                || (failure instanceof UncheckedIOException && !(failure.getCause() instanceof ArchiveException));
+    }
+
+    /** Returns whether the SDK may have sent the request more than once. */
+    static boolean wasRepeated(RuntimeException failure) {
+        return failure instanceof SdkException counted && !Objects.equals(counted.numAttempts(), 1);
     }
 
     /** Returns the error code in the answer of a server; empty if there is none. */

@@ -14,7 +14,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -217,9 +215,9 @@ final class S3Store implements ObjectStore {
                     .ifNoneMatch(condition)
                     .multipartUpload(all -> all.parts(parts))
                     .overrideConfiguration(call -> call.apiCallAttemptTimeout(COMPLETION_LIMIT)));
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             // An attempt whose answer was lost, as at a proxy, can have succeeded or still be in progress.
-            boolean repeated = !Objects.equals(e.numAttempts(), 1);
+            boolean repeated = S3Errors.wasRepeated(e);
             int status = e instanceof S3Exception refused ? refused.statusCode() : 0;
             boolean unanswered = status == 0 || status == BAD_GATEWAY || status == GATEWAY_TIMEOUT;
             if ((repeated || unanswered) && status != PRECONDITION_FAILED && exists(key)) {
@@ -277,7 +275,7 @@ final class S3Store implements ObjectStore {
             ResponseInputStream<GetObjectResponse> in = client.getObject(
                     get -> get.bucket(bucket).key(prefix + name).range(offset == 0 ? null : "bytes=" + offset + "-"));
             // A server may ignore the range (RFC 9110, §14.2).
-            return ArrayInput.skipping(new WholeBody(in), in.response().contentRange() == null ? offset : 0);
+            return ArrayInput.skipping(in, in.response().contentRange() == null ? offset : 0);
         } catch (NoSuchKeyException e) {
             return null;
         } catch (RuntimeException e) {
@@ -329,8 +327,8 @@ final class S3Store implements ObjectStore {
             }
             return page;
         } catch (RuntimeException e) {
-            // The SDK takes a truncated answer for invalid XML, and does not repeat the request.
-            if (attempts > 1 && e instanceof SdkClientException failed && Objects.equals(failed.numAttempts(), 1)) {
+            // The SDK does not repeat a request whose answer is truncated.
+            if (attempts > 1 && S3Errors.isUnanswered(e) && !S3Errors.wasRepeated(e)) {
                 return page(start, after, token, attempts - 1);
             }
             throw errors.of("list", e);
@@ -353,33 +351,5 @@ final class S3Store implements ObjectStore {
     public void close() {
         client.close();
         uploads.close();
-    }
-
-    /** The body of an answer. The HTTP client of Java reports a closed connection as its regular end. */
-    private static final class WholeBody extends ArrayInput {
-        private final InputStream in;
-
-        /** Negative if the answer has no length. */
-        private long remaining;
-
-        WholeBody(ResponseInputStream<GetObjectResponse> in) {
-            this.in = in;
-            this.remaining = Objects.requireNonNullElse(in.response().contentLength(), -1L);
-        }
-
-        @Override
-        public int read(byte[] target, int from, int length) throws IOException {
-            int count = remaining == 0 ? -1 : in.read(target, from, length);
-            if (count < 0 && remaining > 0) {
-                throw new StoreUnreachableException("the connection has closed " + remaining + " bytes before the end");
-            }
-            remaining -= Math.max(0, count);
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException {
-            in.close();
-        }
     }
 }

@@ -42,7 +42,7 @@ final class JavaCommand {
 
     /** Returns the options for the class archive of the start script, if it exists. */
     static List<String> archiveOptions(String archive) {
-        if (new File(archive).length() == 0) {
+        if (!new File(archive).isFile()) {
             return List.of();
         }
         return List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");

@@ -22,8 +22,14 @@ final class NothingSuppressedTest {
                                 .results()
                                 .map(found -> SourceTree.root().relativize(file) + ": " + found.group())))
                 .containsOnly(
+                        "pom.xml: -Xep:AnnotateFormatMethod:OFF",
                         "pom.xml: -Xep:FutureReturnValueIgnored:OFF",
+                        "pom.xml: -Xep:IfChainToSwitch:OFF",
+                        "pom.xml: -Xep:InlineFormatString:OFF",
+                        "pom.xml: -Xep:JUnitMethodInvoked:OFF",
+                        "pom.xml: -Xep:MixedMutabilityReturnType:OFF",
                         "pom.xml: -Xep:RedundantControlFlow:OFF",
+                        "pom.xml: -Xep:ReferenceEquality:OFF",
                         "pom.xml: -Xep:StringSplitter:OFF",
                         "server/etcd-proto/pom.xml: -Xlint:none");
     }

@@ -12,6 +12,7 @@ import io.jangada.backup.store.DiskRoom;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectDownloads;
 import io.jangada.backup.store.ObjectStore;
+import io.jangada.backup.store.StoreUnreachableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -162,6 +163,19 @@ final class OtherStoresTest {
 
         assertThat(store.create("a", TWO_PARTS)).isTrue();
         assertThat(methods()).doesNotContain("DELETE");
+    }
+
+    @Test
+    void anAnswerThatEndsAfterItsHeadersCountsAsLost() throws IOException {
+        answerUpToTheCompletion();
+        answer(200, "|<CompleteMultipartUploadResult/>");
+        page("a", false, "");
+        assertThat(store.create("a", TWO_PARTS)).isTrue();
+
+        for (int i = 0; i < 3; i++) {
+            answer(200, "|<ListBucketResult/>");
+        }
+        assertThatThrownBy(() -> store.list("", "", (_, _) -> true)).isInstanceOf(StoreUnreachableException.class);
     }
 
     @Test
