@@ -215,7 +215,11 @@ final class BrowserTab implements AutoCloseable {
 
     /** Replaces the content of the field with this name. */
     void type(String name, String text) {
-        await("[...document.getElementsByName(%s)].some(field => (field.focus(), field.select(), true))", name);
+        // A closed dialog keeps its fields until the browser reports that it has closed.
+        await(
+                "[...document.getElementsByName(%s)]"
+                        + ".some(field => (field.focus(), field.select(), document.activeElement === field))",
+                name);
         send("Input.insertText", Map.of("text", text));
     }
 

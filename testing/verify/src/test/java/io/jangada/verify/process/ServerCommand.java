@@ -25,6 +25,8 @@ public final class ServerCommand {
      */
     public static List<String> server(List<String> javaOptions, List<String> flags) {
         List<String> command = new ArrayList<>(List.of(java(), "-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", SHORT_RUN));
+        // As in the launcher. Otherwise, Java prints warnings, which wait if the output is blocked.
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(ClassArchive.serverOptions());
         command.add(ExtractedLibrary.OPTION);
         command.addAll(javaOptions);
