@@ -88,6 +88,7 @@ class ConsolePageTest {
             tab.open(dev.log().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
             tab.awaitText(".figures", "3 of 3");
             tab.awaitText("#archive", "up to date");
+            tab.awaitText("main", "Restart"); // The states of the processes come in a separate answer.
             tabReachesEachControl(tab);
             browses(tab);
             keysStayText(tab);
