@@ -445,10 +445,9 @@ class ConsolePageTest {
             tab.press("header", view);
             tab.awaitText("main", view.equals("Cluster") ? "Timeline" : view.equals("Leases") ? "/locks/" : "/jobs/");
             tab.picture("narrow-" + view);
-            assertThat(tab.evaluate("[...document.querySelectorAll('html, .scroll')]"
-                            + ".every(each => each.scrollWidth <= each.clientWidth)"))
-                    .as(view)
-                    .isEqualTo("true");
+            // A chart gets its new width in the next frame.
+            tab.await("[...document.querySelectorAll('html, .scroll')]"
+                    + ".every(each => each.scrollWidth <= each.clientWidth)");
         }
         assertThat(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
                 .isEqualTo("rgb(16, 22, 27)");
