@@ -24,12 +24,14 @@ power_off() {
 }
 
 build_image() {
-    local sources packages=linux-image-cloud-amd64,systemd-sysv,udev,dbus,zstd,e2fsprogs,xfsprogs,procps,iproute2,curl
-    packages+=,python3,eatmydata,openjdk-25-jre-headless,etcd-client,podman,crun
+    # Debian 13 has Java 25. Its kernel scans NVMe disks in parallel, which changes their names between boots.
+    local sources packages=linux-image-cloud-amd64/bookworm,systemd-sysv,udev,dbus,zstd,e2fsprogs,xfsprogs,procps
+    packages+=,iproute2,curl,python3,eatmydata,openjdk-25-jre-headless,etcd-client,podman,crun
     [ "$(id -u)" -eq 0 ] || fail "Only root can build the image of the guest. Run this as root."
     # shellcheck disable=SC2016
     mapfile -t sources < <(apt-get indextargets --format 'deb $(REPO_URI) trixie main' 'Label: Debian' | sort -u)
     [ "${#sources[@]}" -gt 0 ] || fail "apt knows no mirror of Debian. Run 'apt-get update' on Debian 12."
+    sources+=("${sources[@]/trixie/bookworm}")
     rm -rf --one-file-system "$image/root"
     mmdebstrap --variant=apt --include="$packages" --dpkgopt=force-unsafe-io trixie "$image/root" "${sources[@]}" \
         > "$image/build.log" 2>&1 || fail "Cannot build the guest: $(tail "$image/build.log")"
