@@ -2,7 +2,6 @@ package io.jangada.objects;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandRejectedException;
-import io.jangada.objects.outcome.ReplyWaiters;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.remote.RemoteHandler;
 import io.jangada.session.SessionReply;
@@ -10,15 +9,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Executes the commands and queries of remote clients on a member. */
-record ObjectHandler<S>(ObjectMember<S> member, ObjectModel<S> model, ReplyWaiters waiters)
-        implements RemoteHandler<byte[]> {
+record ObjectHandler<S>(ObjectMember<S> member, ObjectModel<S> model) implements RemoteHandler<byte[]> {
     @Override
     public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
         if (!RequestCodec.convertForLog(command)) {
             return CompletableFuture.failedFuture(
                     new CommandRejectedException("The bytes are no Command. Send it with a ReplicatedClient", null));
         }
-        return waiters.outcomeOf(member.node().propose(command, timeout), timeout);
+        return member.propose(command, timeout);
     }
 
     @Override

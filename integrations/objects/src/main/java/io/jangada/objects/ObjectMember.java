@@ -22,6 +22,7 @@ import io.jangada.remote.RemoteHandler;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +46,10 @@ final class ObjectMember<S> {
             SessionOptions options,
             TransactionRunner.Bounds bounds) {}
 
+    final Setup<S> setup;
+
     private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
-    private final Setup<S> setup;
     private final Surroundings surroundings;
     private final ReplyWaiters waiters;
     private final QueryQueue queries;
@@ -135,13 +137,19 @@ final class ObjectMember<S> {
 
     <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command, Executor callbacks) {
         requireOutside();
-        boolean ofListener = delivery.isInListener();
-        byte kind = ofListener ? OutcomeMachine.LISTENER_COMMAND : OutcomeMachine.COMMAND;
-        return ObjectModel.call(
-                setup.model.commands,
-                command,
-                json -> (ofListener ? ownSession : callerSession).submit(RequestCodec.forLog(kind, json)),
-                callbacks);
+        return ObjectModel.call(setup.model.commands, command, this::submit, callbacks);
+    }
+
+    /** Lets the leader run a request exactly once, and returns its reply. */
+    CompletableFuture<byte[]> submit(byte[] json) {
+        return delivery.isInListener()
+                ? ownSession.submit(RequestCodec.forLog(OutcomeMachine.LISTENER_COMMAND, json))
+                : callerSession.submit(RequestCodec.forLog(OutcomeMachine.COMMAND, json));
+    }
+
+    /** Executes the session command of a remote client. */
+    CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
+        return waiters.outcomeOf(node.propose(command, timeout), timeout);
     }
 
     <R extends @Nullable Object> CompletableFuture<R> read(
@@ -199,11 +207,11 @@ final class ObjectMember<S> {
     }
 
     RemoteHandler<byte[]> handler() {
-        return new ObjectHandler<>(this, setup.model, waiters);
+        return new ObjectHandler<>(this, setup.model);
     }
 
     void requireOutside() {
-        if (setup.model.isInCommand()) {
+        if (CommandRun.isInCommand(setup.model)) {
             throw new IllegalStateException(
                     "A command cannot call its Replicated. Use the state, emit an event, or schedule a command");
         }
@@ -227,7 +235,7 @@ final class ObjectMember<S> {
     private final class Parts implements TransactionRunner.Program, SchemaKeeper.Member {
         @Override
         public CommandEffect run(byte[] request, UserCall call, long nowMillis) {
-            return setup.model.run(request, call, nowMillis, surroundings.random());
+            return CommandRun.run(setup.model, request, call, nowMillis, surroundings.random());
         }
 
         @Override

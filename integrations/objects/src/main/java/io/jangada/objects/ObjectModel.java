@@ -12,28 +12,21 @@ import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ChangeFeed;
-import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.EventPump;
-import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
-import io.jangada.objects.outcome.TimerRows;
 import io.jangada.objects.outcome.UserCall;
 import io.jangada.objects.schema.Fit;
 import io.jangada.objects.schema.Release;
-import io.jangada.objects.schema.SchemaOffer;
 import io.jangada.objects.schema.Step;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,22 +39,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of one release. It runs commands and queries on copies of the data. The constructor lists all problems of
+ * The classes of one release. It runs queries on copies of the data. The constructor lists all problems of
  * the classes. Thread-safe.
  */
 final class ObjectModel<S> {
-    private static final int MAX_TIMER_NAME_CHARS = 1_024;
-    private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T00:00:00Z");
-    private static final ThreadLocal<Object> RUNNING = new ThreadLocal<>();
-
     /** The migrations and the declared defaults of a builder. */
     record Evolution(Map<String, Migration> migrations, Map<String, @Nullable Object> added) {}
 
     final RequestBindings commands;
+    final Binding.OfChoice events;
+    final Bindings.OfState state;
     final Release release;
     private final RequestBindings queries;
-    private final Binding.OfChoice events;
-    private final Bindings.OfState state;
     private final Supplier<? extends S> initial;
     private final Map<String, List<Step>> steps = new LinkedHashMap<>();
 
@@ -153,13 +142,7 @@ final class ObjectModel<S> {
 
     /** Returns the changes of a command that does nothing: the initial state, and the rows of added tables. */
     List<TableSet.Change> initialChanges(TableSet data) {
-        return new WorkingCopy<>(
-                        state,
-                        initial,
-                        new UserCall(data, 0),
-                        release.forReading(data).ofState(),
-                        true)
-                .changes(false);
+        return copyToChange(new UserCall(data, 0)).changes(false);
     }
 
     /** Sends a request in a frame, and completes its future on the executor. */
@@ -187,36 +170,10 @@ final class ObjectModel<S> {
         }
     }
 
-    boolean isInCommand() {
-        return equals(RUNNING.get());
-    }
-
-    /** Runs a command on a copy. Any failure leaves only a reply. */
-    CommandEffect run(byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
-        RUNNING.set(this);
-        try {
-            List<TableSet.Change> offered = SchemaOffer.changesOf(request, call.data);
-            if (offered != null) {
-                return new CommandEffect(RequestCodec.Reply.RESULT.withText(""), offered, List.of());
-            }
-            Fit fit = release.forReading(call.data);
-            JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES);
-            // A client of 0.7.0 omits empty fields, so only a stored command gets the defaults.
-            Command<S, ?> command = (Command<S, ?>) commands.read(json, call.isScheduled ? fit.ofCommand(json) : null);
-            WorkingCopy<S> copy = new WorkingCopy<>(state, initial, call, fit.ofState(), true);
-            Context context = new Context(copy, call.data, nowMillis, random);
-            byte[] result = commands.writeResult(command, command.applyTo(copy.state, context));
-            List<TableSet.Change> changes = copy.changes(true);
-            changes.addAll(context.timerChanges);
-            changes.addAll(release.scheduling(fit, context.scheduled));
-            return new CommandEffect(RequestCodec.Reply.RESULT.withJson(result), changes, context.emitted);
-        } catch (UnstorableException e) {
-            return CommandEffect.rejected(e.getMessage());
-        } catch (Throwable e) {
-            return CommandEffect.thrown(ObjectReplies.failed(e), e);
-        } finally {
-            RUNNING.remove();
-        }
+    /** Returns the copy on which a command runs. */
+    WorkingCopy<S> copyToChange(UserCall call) {
+        return new WorkingCopy<>(
+                state, initial, call, release.forReading(call.data).ofState(), true);
     }
 
     S copyOf(UserCall call) {
@@ -311,75 +268,5 @@ final class ObjectModel<S> {
                 unstored.retainAll(rows.touched.keySet());
             }
         };
-    }
-
-    private final class Context implements CommandContext {
-        final List<byte[]> emitted = new ArrayList<>();
-        final List<TableSet.Change> timerChanges = new ArrayList<>();
-        final Set<String> scheduled = new HashSet<>();
-        private final WorkingCopy<S> copy;
-        private final long nowMillis;
-        private final Supplier<Random> generators;
-        private TableSet timers;
-        private @Nullable Random random;
-
-        Context(WorkingCopy<S> copy, TableSet data, long nowMillis, Supplier<Random> generators) {
-            this.copy = copy;
-            this.timers = data;
-            this.nowMillis = nowMillis;
-            this.generators = generators;
-        }
-
-        @Override
-        public Instant now() {
-            return Instant.ofEpochMilli(nowMillis);
-        }
-
-        @Override
-        public Random random() {
-            if (random == null) {
-                random = generators.get();
-            }
-            return random;
-        }
-
-        @Override
-        public synchronized void emit(Object event) {
-            byte[] bytes = new BindingScope(BindingScope.Use.RESULT)
-                    .write(events, requireNonNull(event, "event"), "", BindingScope.MAX_MESSAGE_BYTES);
-            Object _ = eventOf(bytes); // An unreadable event would block all later ones.
-            copy.charge(RowMap.costOf("", bytes));
-            emitted.add(bytes);
-        }
-
-        @Override
-        public synchronized void schedule(String name, Instant time, Command<?, ?> command) {
-            if (name.length() > MAX_TIMER_NAME_CHARS || time.isAfter(LATEST_TIMER)) {
-                throw new IllegalArgumentException("Cannot schedule a command for " + time + " with a name of "
-                        + name.length() + " characters. Use a time before the year 10000, and at most "
-                        + MAX_TIMER_NAME_CHARS + " characters");
-            }
-            byte[] json = commands.write(requireNonNull(command, "command"));
-            Object _ = commands.read(json, 0);
-            scheduled.add(Binding.OfChoice.nameIn(json));
-            // Rounds up, so that the command never sees an earlier time.
-            long dueMillis =
-                    time.isBefore(now()) ? nowMillis : time.plusNanos(999_999).toEpochMilli();
-            change(TimerRows.schedule(
-                    timers, name, dueMillis, dueMillis, RequestCodec.forLog(OutcomeMachine.COMMAND, json)));
-        }
-
-        @Override
-        public synchronized boolean cancel(String name) {
-            List<TableSet.Change> changes = TimerRows.cancel(timers, requireNonNull(name, "name"));
-            change(changes);
-            return !changes.isEmpty();
-        }
-
-        private void change(List<TableSet.Change> changes) {
-            changes.forEach(each -> copy.charge(each.size()));
-            timers = timers.with(changes);
-            timerChanges.addAll(changes);
-        }
     }
 }

@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /** A command that the leader has to run: an open request, or a timer that is due. */
 final class PendingWork {
+    static final long HANDED = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(PendingWork.class);
     private static final long MIN_POSTPONEMENT_MILLIS = 1_000;
     private static final long MAX_POSTPONEMENT_MILLIS = 60_000;
@@ -21,7 +23,7 @@ final class PendingWork {
     /** The same on all members. The ids of one kind rise in the order in which its commands run. */
     final String id;
 
-    /** The number of the request, or 0 for a timer. */
+    /** The number of the request, {@link #HANDED}, or 0 for a timer. */
     final long number;
 
     final long dueMillis;
@@ -47,6 +49,11 @@ final class PendingWork {
         long number = RowMap.numberOf(row.getKey());
         return new PendingWork(
                 "R" + row.getKey(), number, number / ObjectVersion.NUMBERS_PER_MILLI, row.getValue(), "", 0);
+    }
+
+    /** Returns a request that a member has handed to the leader. It gets its number with its outcome. */
+    static PendingWork handed(String id, long arrivalMillis, byte[] request) {
+        return new PendingWork(id, HANDED, arrivalMillis, request, "", 0);
     }
 
     /** Returns the timer that is due first, or null. */

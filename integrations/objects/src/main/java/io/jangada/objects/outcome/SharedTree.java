@@ -132,6 +132,12 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
                 + ownBytes(node.right, one, other, entryBytes);
     }
 
+    /** Passes each key whose value is not the same object in another map to an action. */
+    public void forEachDifference(SharedTree<V> other, java.util.function.Consumer<String> action) {
+        other.keySet().stream().filter(key -> !containsKey(key)).forEach(action);
+        keySet().stream().filter(key -> get(key) != other.get(key)).forEach(action);
+    }
+
     @Override
     public boolean containsKey(@Nullable Object key) {
         return get(key) != null;
