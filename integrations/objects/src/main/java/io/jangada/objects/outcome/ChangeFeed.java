@@ -1,11 +1,6 @@
 package io.jangada.objects.outcome;
 
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -18,37 +13,27 @@ import org.slf4j.LoggerFactory;
 public final class ChangeFeed implements OutcomeMachine.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
-    /** With more changed rows, the feed compares whole tables. */
-    private static final int MAX_KEYS = 100_000;
-
     private static final long RETRY_NANOS = 1_000_000_000;
 
     /** The difference between the version of the previous call and the current one. */
     public static final class Difference {
         public final TableSet current;
         private final TableSet previous;
-        private final Map<String, SortedSet<String>> keys;
-        private final boolean comparesAll;
 
-        private Difference(
-                TableSet previous, TableSet current, Map<String, SortedSet<String>> keys, boolean comparesAll) {
+        private Difference(TableSet previous, TableSet current) {
             this.previous = previous;
             this.current = current;
-            this.keys = keys;
-            this.comparesAll = comparesAll;
         }
 
         /** Passes the keys of the removed, added and changed rows of a table to an action. */
         public void forEachKey(String table, Consumer<String> action) {
-            Map<String, byte[]> before = previous.table(table).rows();
-            Map<String, byte[]> after = current.table(table).rows();
-            if (comparesAll) {
-                before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(action);
-            }
-            Set<String> candidates = comparesAll ? after.keySet() : keys.getOrDefault(table, new TreeSet<>());
-            candidates.stream()
-                    .filter(key -> !Arrays.equals(before.get(key), after.get(key)))
-                    .forEach(action);
+            SharedTree<byte[]> before = previous.table(table).rows();
+            SharedTree<byte[]> after = current.table(table).rows();
+            after.forEachDifference(before, key -> {
+                if (!Arrays.equals(before.get(key), after.get(key))) {
+                    action.accept(key);
+                }
+            });
         }
     }
 
@@ -57,13 +42,8 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
     private final Predicate<TableSet> readable;
     private final Surroundings surroundings;
     private TableSet reported = TableSet.EMPTY;
-
-    /** The version to which the keys lead. */
     private TableSet latest = TableSet.EMPTY;
-
-    private Map<String, SortedSet<String>> keys = new HashMap<>();
-    private int keyCount;
-    private boolean comparesAll;
+    private boolean isChanged;
     private boolean working;
 
     /** @param readable tests whether the listener can get some data. If that changes, call {@link #restored} */
@@ -85,27 +65,15 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
     }
 
     @Override
-    public synchronized void applied(BatchOutcome outcome) {
-        if (outcome.changes().stream().allMatch(change -> change.table().equals(StateLimit.TABLE))) {
-            return;
+    public void applied(BatchOutcome outcome) {
+        if (!outcome.changes().stream().allMatch(change -> change.table().equals(StateLimit.TABLE))) {
+            restored();
         }
-        for (TableSet.Change change : outcome.changes()) {
-            if (!comparesAll
-                    && keys.computeIfAbsent(change.table(), any -> new TreeSet<>())
-                            .add(change.key())) {
-                comparesAll = ++keyCount > MAX_KEYS;
-            }
-        }
-        report();
     }
 
     @Override
     public synchronized void restored() {
-        comparesAll = true;
-        report();
-    }
-
-    private void report() {
+        isChanged = true;
         latest = machine.version().data();
         if (!working) {
             working = true;
@@ -117,15 +85,13 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
         while (true) {
             Difference difference;
             synchronized (this) {
-                if ((!comparesAll && keyCount == 0) || !readable.test(latest)) {
+                if (!isChanged || !readable.test(latest)) {
                     working = false;
                     return;
                 }
-                difference = new Difference(reported, latest, keys, comparesAll);
+                difference = new Difference(reported, latest);
                 reported = latest;
-                keys = new HashMap<>();
-                keyCount = 0;
-                comparesAll = false;
+                isChanged = false;
             }
             if (!delivers(difference)) {
                 return;

@@ -5,137 +5,228 @@ import static java.util.Objects.requireNonNull;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable sorted map. A changed copy shares all nodes except those on one path.
  *
- * <p>It is a weight-balanced tree with the parameters 3 and 2. No library provides it here, because programs that list
- * the jars of this module would not start without that library.
+ * <p>It is a B+ tree. No library provides it here, because programs that list the jars of this module would not start
+ * without that library.
  */
 public final class SharedTree<V> extends AbstractMap<String, V> {
-    private static final int MAX_WEIGHT_RATIO = 3;
-    private static final int DOUBLE_ROTATION_RATIO = 2;
-    private static final int NODE_BYTES = 32;
+    private static final int MAX_ITEMS = 32;
+    private static final int MIN_ITEMS = MAX_ITEMS / 4;
 
-    private record Node<V>(
-            String key,
-            V value,
-            @Nullable Node<V> left,
-            @Nullable Node<V> right,
-            int size) {
-        Node<V> with(@Nullable Node<V> newLeft, @Nullable Node<V> newRight) {
-            return new Node<>(key, value, newLeft, newRight, sizeOf(newLeft) + sizeOf(newRight) + 1);
+    /** A leaf has values as its items. An inner node has nodes, each with its lowest key. */
+    private static final class Node {
+        static final Node EMPTY = new Node(new String[0], new Object[0], null);
+
+        final String[] keys;
+        final Object[] items;
+
+        /** For each child, the number of entries up to its end. Null in a leaf. */
+        final int @Nullable [] ends;
+
+        Node(String[] keys, Object[] items, int @Nullable [] ends) {
+            this.keys = keys;
+            this.items = items;
+            this.ends = ends;
+        }
+
+        static Node above(Object[] children) {
+            String[] keys = new String[children.length];
+            int[] ends = new int[children.length];
+            for (int i = 0, size = 0; i < children.length; i++) {
+                Node child = (Node) children[i];
+                size += child.size();
+                keys[i] = child.keys[0];
+                ends[i] = size;
+            }
+            return new Node(keys, children, ends);
+        }
+
+        int size() {
+            return countBefore(keys.length);
+        }
+
+        int countBefore(int position) {
+            return ends == null || position == 0 ? position : ends[position - 1];
+        }
+
+        Node child(int position) {
+            return (Node) items[position];
+        }
+
+        /** Returns the position of a key, or the complement of the position at which it would be. */
+        int search(String key) {
+            int low = 0;
+            for (int high = keys.length; low < high; ) {
+                int middle = (low + high) >>> 1;
+                int order = keys[middle].compareTo(key);
+                if (order == 0) {
+                    return middle;
+                } else if (order < 0) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return ~low;
+        }
+
+        int childFor(String key) {
+            int found = search(key);
+            return found >= 0 ? found : Math.max(0, ~found - 1);
+        }
+
+        Node range(int from, int to) {
+            Object[] part = Arrays.copyOfRange(items, from, to);
+            return ends == null ? new Node(Arrays.copyOfRange(keys, from, to), part, null) : above(part);
+        }
+
+        /** Returns this node, or its halves if it is too large. */
+        Object[] divided() {
+            int half = keys.length / 2;
+            return keys.length <= MAX_ITEMS
+                    ? new Object[] {this}
+                    : new Object[] {range(0, half), range(half, keys.length)};
+        }
+
+        Node followedBy(Node next) {
+            Object[] all = spliced(items, items.length, 0, next.items);
+            return ends == null ? new Node(spliced(keys, keys.length, 0, next.keys), all, null) : above(all);
         }
     }
 
-    private final @Nullable Node<V> root;
+    private final Node root;
 
     /** Creates an empty map. */
     public SharedTree() {
-        this(null);
+        this(Node.EMPTY);
     }
 
-    private SharedTree(@Nullable Node<V> root) {
+    private SharedTree(Node root) {
         this.root = root;
     }
 
-    private static int sizeOf(@Nullable Node<?> node) {
-        return node == null ? 0 : node.size;
+    private static <T> T[] spliced(T[] array, int at, int removed, T[] added) {
+        T[] copy = Arrays.copyOf(array, array.length - removed + added.length);
+        System.arraycopy(added, 0, copy, at, added.length);
+        System.arraycopy(array, at + removed, copy, at + added.length, array.length - at - removed);
+        return copy;
     }
 
-    private static boolean isLighter(@Nullable Node<?> node, int ratio, @Nullable Node<?> other) {
-        return sizeOf(node) + 1L < ratio * (sizeOf(other) + 1L);
+    private static <T> T[] replaced(T[] array, int at, T item) {
+        T[] copy = array.clone();
+        copy[at] = item;
+        return copy;
     }
 
-    /** Returns a node with new children, of which one may have gained or lost an entry. */
-    private static <V> Node<V> balanced(Node<V> node, @Nullable Node<V> left, @Nullable Node<V> right) {
-        if (right != null && right.size + 1L > MAX_WEIGHT_RATIO * (sizeOf(left) + 1L)) {
-            Node<V> inner = right.left;
-            return inner == null || isLighter(inner, DOUBLE_ROTATION_RATIO, right.right)
-                    ? right.with(node.with(left, inner), right.right)
-                    : inner.with(node.with(left, inner.left), right.with(inner.right, right.right));
-        } else if (left != null && left.size + 1L > MAX_WEIGHT_RATIO * (sizeOf(right) + 1L)) {
-            Node<V> inner = left.right;
-            return inner == null || isLighter(inner, DOUBLE_ROTATION_RATIO, left.left)
-                    ? left.with(left.left, node.with(inner, right))
-                    : inner.with(left.with(left.left, inner.left), node.with(inner.right, right));
+    private static Node changedLeaf(Node leaf, String key, @Nullable Object value) {
+        int at = leaf.search(key);
+        if (value == null) {
+            return at < 0
+                    ? leaf
+                    : new Node(spliced(leaf.keys, at, 1, Node.EMPTY.keys), spliced(leaf.items, at, 1, Node.EMPTY.items), null);
+        } else if (at >= 0) {
+            return new Node(leaf.keys, replaced(leaf.items, at, value), null);
         }
-        return node.with(left, right);
+        return new Node(
+                spliced(leaf.keys, ~at, 0, new String[] {key}), spliced(leaf.items, ~at, 0, new Object[] {value}), null);
     }
 
-    private static <V> @Nullable Node<V> changed(@Nullable Node<V> node, String key, @Nullable V value) {
-        if (node == null) {
-            return value == null ? null : new Node<>(key, value, null, null, 1);
+    /** Returns the changed node, which can have one item too many or too few. */
+    private static Node changed(Node node, String key, @Nullable Object value) {
+        int[] ends = node.ends;
+        if (ends == null) {
+            return changedLeaf(node, key, value);
         }
-        int order = key.compareTo(node.key);
-        if (order < 0) {
-            return balanced(node, changed(node.left, key, value), node.right);
-        } else if (order > 0) {
-            return balanced(node, node.left, changed(node.right, key, value));
-        } else if (value != null) {
-            return new Node<>(node.key, value, node.left, node.right, node.size);
-        } else if (node.right == null) {
-            return node.left;
+        int at = node.childFor(key);
+        Node before = node.child(at);
+        Node child = changed(before, key, value);
+        if (child == before) {
+            return node;
+        } else if (child.keys == before.keys && child.ends == before.ends) {
+            return new Node(node.keys, replaced(node.items, at, child), ends);
+        } else if (child.keys.length > MAX_ITEMS) {
+            return Node.above(spliced(node.items, at, 1, child.divided()));
+        } else if (child.keys.length < MIN_ITEMS) {
+            Node both = at == 0 ? child.followedBy(node.child(1)) : node.child(at - 1).followedBy(child);
+            return Node.above(spliced(node.items, Math.max(0, at - 1), 2, both.divided()));
         }
-        Node<V> next = node.right;
-        while (next.left != null) {
-            next = next.left;
+        int[] shifted = ends.clone();
+        for (int i = at; i < shifted.length; i++) {
+            shifted[i] += value == null ? -1 : 1;
         }
-        return balanced(next, node.left, changed(node.right, next.key, null));
+        String[] keys = node.keys[at] == child.keys[0] ? node.keys : replaced(node.keys, at, child.keys[0]);
+        return new Node(keys, replaced(node.items, at, child), shifted);
     }
 
     /** Returns a copy with this entry, or without the key if the value is null. */
     public SharedTree<V> with(String key, @Nullable V value) {
-        return new SharedTree<>(changed(root, key, value));
+        Node top = changed(root, key, value);
+        if (top.keys.length > MAX_ITEMS) {
+            top = Node.above(top.divided());
+        }
+        return top == root ? this : new SharedTree<>(top.ends != null && top.keys.length == 1 ? top.child(0) : top);
     }
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-        Node<V> node = find((String) requireNonNull(key));
-        return node == null ? null : node.value;
-    }
-
-    private @Nullable Node<V> find(String key) {
-        for (Node<V> node = root; node != null; ) {
-            int order = key.compareTo(node.key);
-            if (order == 0) {
-                return node;
-            }
-            node = order < 0 ? node.left : node.right;
+        String wanted = (String) requireNonNull(key);
+        Node node = root;
+        while (node.ends != null) {
+            node = node.child(node.childFor(wanted));
         }
-        return null;
+        int at = node.search(wanted);
+        return at < 0 ? null : (V) node.items[at];
     }
 
-    /** Returns the memory that this map shares with neither of two other versions. It visits no shared subtree. */
+    @Override
+    public V getOrDefault(@Nullable Object key, V absent) {
+        V value = get(key);
+        return value == null ? absent : value;
+    }
+
+    /** Returns the memory of the entries that this map shares with neither of two other versions. */
     long ownBytes(SharedTree<V> one, SharedTree<V> other, ToLongBiFunction<String, V> entryBytes) {
-        return ownBytes(root, one, other, entryBytes);
+        long[] bytes = {0};
+        forEachDifference(one, key -> {
+            V value = get(key);
+            bytes[0] += value == null || value == other.get(key) ? 0 : entryBytes.applyAsLong(key, value);
+        });
+        return bytes[0];
     }
 
-    private static boolean isEither(Object part, @Nullable Object one, @Nullable Object other) {
-        return part == one || part == other;
-    }
-
-    private static <V> long ownBytes(
-            @Nullable Node<V> node, SharedTree<V> one, SharedTree<V> other, ToLongBiFunction<String, V> entryBytes) {
-        if (node == null || isEither(node, one.find(node.key), other.find(node.key))) {
-            return 0;
+    /** Passes each key whose value is not the same object in another map to an action, in order. Skips shared nodes. */
+    public void forEachDifference(SharedTree<V> other, Consumer<String> action) {
+        Cursor own = new Cursor(root);
+        Cursor theirs = new Cursor(other.root);
+        while (own.hasNext() || theirs.hasNext()) {
+            int order = !own.hasNext() ? 1 : !theirs.hasNext() ? -1 : own.key().compareTo(theirs.key());
+            if (order == 0 && own.item() == theirs.item()) {
+                own.skip();
+                theirs.skip();
+                continue;
+            }
+            Cursor first = order < 0 || (order == 0 && own.weight() >= theirs.weight()) ? own : theirs;
+            if (first.item() instanceof Node) {
+                first.descend();
+            } else {
+                action.accept(first.key());
+                first.skip();
+                if (order == 0) {
+                    theirs.skip();
+                }
+            }
         }
-        boolean sharesValue = isEither(node.value, one.get(node.key), other.get(node.key));
-        return (sharesValue ? NODE_BYTES : entryBytes.applyAsLong(node.key, node.value))
-                + ownBytes(node.left, one, other, entryBytes)
-                + ownBytes(node.right, one, other, entryBytes);
-    }
-
-    /** Passes each key whose value is not the same object in another map to an action. */
-    public void forEachDifference(SharedTree<V> other, java.util.function.Consumer<String> action) {
-        other.keySet().stream().filter(key -> !containsKey(key)).forEach(action);
-        keySet().stream().filter(key -> get(key) != other.get(key)).forEach(action);
     }
 
     @Override
@@ -145,32 +236,36 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
 
     @Override
     public int size() {
-        return sizeOf(root);
+        return root.size();
     }
 
     /** Returns the number of keys below this one. */
     public int countBelow(String key) {
         int count = 0;
-        for (Node<V> node = root; node != null; ) {
-            boolean isBelow = node.key.compareTo(key) < 0;
-            count += isBelow ? sizeOf(node.left) + 1 : 0;
-            node = isBelow ? node.right : node.left;
+        Node node = root;
+        while (node.ends != null) {
+            int at = node.childFor(key);
+            count += node.countBefore(at);
+            node = node.child(at);
         }
-        return count;
+        int at = node.search(key);
+        return count + (at < 0 ? ~at : at);
     }
 
     /** Returns the entry that has this number of keys below it, or null. */
     public @Nullable Entry<String, V> at(int position) {
-        int rest = position;
-        for (Node<V> node = root; node != null; ) {
-            int below = sizeOf(node.left);
-            if (rest == below) {
-                return Map.entry(node.key, node.value);
-            }
-            node = rest < below ? node.left : node.right;
-            rest -= rest < below ? 0 : below + 1;
+        if (position < 0 || position >= size()) {
+            return null;
         }
-        return null;
+        int rest = position;
+        Node node = root;
+        for (int[] ends = node.ends; ends != null; ends = node.ends) {
+            int found = Arrays.binarySearch(ends, rest);
+            int at = found < 0 ? ~found : found + 1;
+            rest -= node.countBefore(at);
+            node = node.child(at);
+        }
+        return Map.entry(node.keys[rest], (V) node.items[rest]);
     }
 
     /** Returns the entry with the lowest key. The map must not be empty. */
@@ -183,39 +278,74 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         return new AbstractSet<>() {
             @Override
             public Iterator<Entry<String, V>> iterator() {
-                return new InOrder<>(root);
+                Cursor cursor = new Cursor(root);
+                return new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return cursor.hasNext();
+                    }
+
+                    @Override
+                    public Entry<String, V> next() {
+                        while (cursor.item() instanceof Node) {
+                            cursor.descend();
+                        }
+                        Entry<String, V> entry = Map.entry(cursor.key(), (V) cursor.item());
+                        cursor.skip();
+                        return entry;
+                    }
+                };
             }
 
             @Override
             public int size() {
-                return sizeOf(root);
+                return root.size();
             }
         };
     }
 
-    private static final class InOrder<V> implements Iterator<Entry<String, V>> {
-        private final Deque<Node<V>> path = new ArrayDeque<>();
+    /** A position before an item, which is a value or a whole node. */
+    private static final class Cursor {
+        private record Rest(Node node, int at) {}
 
-        InOrder(@Nullable Node<V> root) {
-            descend(root);
+        private final Deque<Rest> above = new ArrayDeque<>(4);
+        private Node node;
+        private int at;
+
+        Cursor(Node root) {
+            this.node = root;
         }
 
-        private void descend(@Nullable Node<V> top) {
-            for (Node<V> node = top; node != null; node = node.left) {
-                path.push(node);
+        boolean hasNext() {
+            return at < node.keys.length;
+        }
+
+        String key() {
+            return node.keys[at];
+        }
+
+        Object item() {
+            return node.items[at];
+        }
+
+        /** Returns the number of entries in the current node, or 0 for a value. */
+        int weight() {
+            return item() instanceof Node inner ? inner.size() : 0;
+        }
+
+        void descend() {
+            above.push(new Rest(node, at + 1));
+            node = node.child(at);
+            at = 0;
+        }
+
+        void skip() {
+            at++;
+            while (!hasNext() && !above.isEmpty()) {
+                Rest rest = above.pop();
+                node = rest.node;
+                at = rest.at;
             }
-        }
-
-        @Override
-        public boolean hasNext() {
-            return !path.isEmpty();
-        }
-
-        @Override
-        public Entry<String, V> next() {
-            Node<V> node = path.pop();
-            descend(node.right);
-            return Map.entry(node.key, node.value);
         }
     }
 }

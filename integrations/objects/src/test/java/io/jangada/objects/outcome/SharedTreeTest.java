@@ -2,10 +2,12 @@ package io.jangada.objects.outcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class SharedTreeTest {
@@ -27,6 +29,34 @@ final class SharedTreeTest {
             assertThat(tree.countBelow(key)).isEqualTo(model.headMap(key).size());
             assertThat(tree.at(tree.countBelow(key))).isEqualTo(model.ceilingEntry(key));
             assertThat(tree.at(tree.countBelow(key) - 1)).isEqualTo(model.lowerEntry(key));
+        }
+    }
+
+    @Test
+    void aDeepTreeGrowsAndShrinksAndFindsItsDifferences() {
+        Random random = new Random(2);
+        TreeMap<String, Object> model = new TreeMap<>();
+        SharedTree<Object> tree = new SharedTree<>();
+        for (int round = 0; round < 120; round++) {
+            SharedTree<Object> earlier = tree;
+            Map<String, Object> before = new TreeMap<>(model);
+            for (int left = random.nextInt(round % 2 == 0 ? 5 : 3_000); left > 0; left--) {
+                String key = Integer.toString(random.nextInt(6_000));
+                Object value = random.nextInt(3) < round / 30 ? null : new Object();
+                tree = tree.with(key, value);
+                model.compute(key, (any, old) -> value);
+            }
+            TreeSet<String> changed = new TreeSet<>(before.keySet());
+            changed.addAll(model.keySet());
+            changed.removeIf(key -> before.get(key) == model.get(key));
+            List<String> found = new ArrayList<>();
+            tree.forEachDifference(earlier, found::add);
+
+            assertThat(found).isEqualTo(List.copyOf(changed));
+            assertThat(List.copyOf(tree.entrySet())).isEqualTo(List.copyOf(model.entrySet()));
+            String key = Integer.toString(random.nextInt(6_000));
+            assertThat(tree.countBelow(key)).isEqualTo(model.headMap(key).size());
+            assertThat(tree.at(tree.countBelow(key))).isEqualTo(model.ceilingEntry(key));
         }
     }
 
