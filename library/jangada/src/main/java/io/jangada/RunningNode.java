@@ -9,6 +9,7 @@ import io.jangada.api.Observation;
 import io.jangada.api.Protection;
 import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.MemberLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** A node that owns its storage and transport, and closes them. */
@@ -74,6 +76,11 @@ final class RunningNode<R> extends ForwardingNode<R>
     @Override
     public void reportWith(Supplier<byte[]> source) {
         node.reportWith(source);
+    }
+
+    @Override
+    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
+        return node.link(receiver);
     }
 
     @Override

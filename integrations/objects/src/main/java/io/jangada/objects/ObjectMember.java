@@ -6,11 +6,11 @@ import io.jangada.api.ReadLevel;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.CommandEffect;
+import io.jangada.objects.outcome.CommandRoute;
 import io.jangada.objects.outcome.EventPump;
 import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.QueryQueue;
-import io.jangada.objects.outcome.ReplyWaiters;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.Surroundings;
@@ -19,6 +19,7 @@ import io.jangada.objects.outcome.TransactionRunner;
 import io.jangada.objects.outcome.UserCall;
 import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.remote.RemoteHandler;
+import io.jangada.session.Proposer;
 import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the parts of a replicated object to a node. It has no threads, so a simulation can run it. */
 final class ObjectMember<S> {
-    /** A command stays in flight for two commits. */
     static final SessionOptions OPTIONS =
             SessionOptions.DEFAULT.withWaiting(true).withMaxInFlight(256);
 
@@ -51,13 +51,17 @@ final class ObjectMember<S> {
     private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
     private final Surroundings surroundings;
-    private final ReplyWaiters waiters;
+    private final CommandRoute route;
+    private final Proposer<byte[]> forClients;
     private final QueryQueue queries;
     private final EventPump delivery;
     private final SessionKeeper callerSession;
 
-    /** For the listener and the operator, who must not queue after other callers. */
+    /** For the listener and the schema, which must not queue after other callers. */
     private final SessionKeeper ownSession;
+
+    /** For the requests that always go through the log, which could overtake handed ones. */
+    private final SessionKeeper dropSession;
 
     private final SchemaKeeper keeper;
     private final List<ChangeFeed> feeds;
@@ -84,15 +88,27 @@ final class ObjectMember<S> {
                 .map(listener ->
                         new ChangeFeed(machine, listener, data -> keeper.isReadable(data, false), surroundings))
                 .toList();
-        this.waiters = new ReplyWaiters(machine, surroundings);
+        this.route = new CommandRoute(node, services, machine, surroundings);
+        this.forClients = route.around(new Proposer<>() {
+            @Override
+            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command) {
+                return node.propose(command);
+            }
+
+            @Override
+            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
+                return node.propose(command, timeout);
+            }
+        });
         this.queries = new QueryQueue(
                 setup.options.deadline(),
                 QueryQueue.DEFAULT_BYTES,
                 () -> machine.version().data(),
                 surroundings);
         this.delivery = new EventPump(node, machine, setup.events, keeper::isSettled, surroundings);
-        this.callerSession = new SessionKeeper(node, waiters, setup.options, surroundings.clock());
-        this.ownSession = new SessionKeeper(node, waiters, OPTIONS, surroundings.clock());
+        this.callerSession = new SessionKeeper(node, route, setup.options, surroundings.clock());
+        this.ownSession = new SessionKeeper(node, route, OPTIONS, surroundings.clock());
+        this.dropSession = new SessionKeeper(node, route, OPTIONS, surroundings.clock());
     }
 
     /**
@@ -109,10 +125,10 @@ final class ObjectMember<S> {
         Observation _ = node.whileLeading(term -> {
             keeper.lead(term);
             TransactionRunner started = new TransactionRunner(
-                    term, node::groupTime, machine, new Parts(), setup.bounds, setup.options.deadline(), surroundings);
+                    term, node::groupTime, machine, route.queueOf(term.term()), new Parts(), setup.bounds, setup.options.deadline(), surroundings);
             runner = started;
             term.ended().thenRun(() -> runner = null);
-            started.wake();
+            started.start();
             delivery.lead(term);
         });
     }
@@ -149,7 +165,7 @@ final class ObjectMember<S> {
 
     /** Executes the session command of a remote client. */
     CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
-        return waiters.outcomeOf(node.propose(command, timeout), timeout);
+        return forClients.propose(command, timeout);
     }
 
     <R extends @Nullable Object> CompletableFuture<R> read(
@@ -197,7 +213,7 @@ final class ObjectMember<S> {
     CompletableFuture<Boolean> dropEvent(long id, Executor callbacks) {
         requireOutside();
         return ObjectReplies.passOn(
-                ownSession.submit(OutcomeMachine.numbered(OutcomeMachine.DROP, id)),
+                dropSession.submit(OutcomeMachine.numbered(OutcomeMachine.DROP, id)),
                 reply -> Boolean.valueOf(RequestCodec.textOf(reply)),
                 callbacks);
     }
@@ -224,10 +240,11 @@ final class ObjectMember<S> {
     void closeSessions() {
         callerSession.close();
         ownSession.close();
+        dropSession.close();
     }
 
     void nodeClosed() {
-        waiters.close();
+        route.close();
         queries.close();
         keeper.recheck();
     }

@@ -5,7 +5,7 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
-import io.jangada.objects.outcome.ReplyWaiters;
+import io.jangada.objects.outcome.CommandRoute;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
@@ -21,18 +21,18 @@ final class SessionKeeper extends ReopeningSession<byte[]> {
     private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     private final RaftNode<SessionReply<byte[]>> node;
-    private final ReplyWaiters waiters;
+    private final CommandRoute route;
 
     SessionKeeper(
-            RaftNode<SessionReply<byte[]>> node, ReplyWaiters waiters, SessionOptions options, SessionClock clock) {
+            RaftNode<SessionReply<byte[]>> node, CommandRoute route, SessionOptions options, SessionClock clock) {
         super(options, clock, MAX_WAITING_BYTES);
         this.node = node;
-        this.waiters = waiters;
+        this.route = route;
     }
 
     @Override
     protected CompletableFuture<Session<byte[]>> open() {
-        return Session.open(node, waiters::around, options, clock);
+        return Session.open(node, route::around, options, clock);
     }
 
     @Override

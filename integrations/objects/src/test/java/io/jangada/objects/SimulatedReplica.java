@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FolderBackups;
+import io.jangada.api.internal.MemberLink;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
 import io.jangada.objects.outcome.OutcomeMachine;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -34,6 +36,11 @@ public final class SimulatedReplica<S> {
         @Override
         public void reportWith(Supplier<byte[]> source) {
             node.reportWith(source);
+        }
+
+        @Override
+        public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
+            return node.link(receiver);
         }
 
         @Override

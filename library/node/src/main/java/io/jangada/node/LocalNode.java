@@ -14,6 +14,7 @@ import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.MemberLink;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
@@ -33,6 +34,7 @@ import io.jangada.node.compare.ReplicaChecks;
 import io.jangada.node.compare.ReportSurvey;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.leadership.LeaderExit;
+import io.jangada.node.leadership.ProgramMessages;
 import io.jangada.node.life.Standing;
 import io.jangada.node.loop.NodeLoop;
 import io.jangada.node.observe.Meters;
@@ -62,6 +64,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -103,6 +106,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     private final GroupTime time;
     private final Supplier<OriginSurvey> origins;
     private final Supplier<ReportSurvey> reports;
+    private final Supplier<ProgramMessages> messages;
     private final AtomicReference<@Nullable Supplier<byte[]>> reportSource;
     private final CallbackExecutor callbacks;
 
@@ -121,6 +125,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         this.time = parts.time;
         this.origins = parts.origins;
         this.reports = parts.memberReports;
+        this.messages = parts.messages;
         this.reportSource = parts.reportSource;
         this.callbacks = parts.workers.callbacks();
         this.exit = new LeaderExit(this, clock);
@@ -399,6 +404,11 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
             future.fail(RequestErrors.closed());
         }
         return future;
+    }
+
+    /** Sets the receiver of messages from other members. It runs on the thread of the loop, and must not block. */
+    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
+        return ProgramMessages.link(messages, inbox, config.raft(), receiver);
     }
 
     @Override

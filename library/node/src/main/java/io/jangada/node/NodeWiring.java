@@ -47,6 +47,7 @@ import io.jangada.node.leadership.AutomaticTransfers;
 import io.jangada.node.leadership.Fitness;
 import io.jangada.node.leadership.JobStarts;
 import io.jangada.node.leadership.Lateness;
+import io.jangada.node.leadership.ProgramMessages;
 import io.jangada.node.leadership.SessionUpgrade;
 import io.jangada.node.life.Connections;
 import io.jangada.node.life.InstanceDriver;
@@ -101,6 +102,7 @@ final class NodeWiring<R extends @Nullable Object> {
     final GroupTime time;
     final DutySlot<OriginSurvey> origins;
     final DutySlot<ReportSurvey> memberReports;
+    final DutySlot<ProgramMessages> messages = onUse(ProgramMessages::new);
     final AtomicReference<@Nullable Supplier<byte[]>> reportSource = new AtomicReference<>();
     final NodeLoop<R> loop;
     final NodeLifecycle<R> lifecycle;
@@ -134,6 +136,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 versions.receiving(VERSION_QUERY, VERSION),
                 releases.receiving(Notice.ReleaseQuery.class, Notice.Release.class),
                 memberReports.receiving(Notice.ReportQuery.class, Notice.Report.class),
+                messages.receiving(Notice.Program.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
                 when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))

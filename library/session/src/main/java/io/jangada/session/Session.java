@@ -9,6 +9,7 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.RequestMemory;
+import io.jangada.api.internal.SessionFormat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -434,7 +435,7 @@ public final class Session<R extends @Nullable Object> implements AutoCloseable 
         @Override
         byte[] encoded() {
             byte[] next = attempts > 1 ? bytes.clone() : bytes;
-            SessionCommand.setClock(next, clock.epochMillis());
+            SessionCommand.setClock(next, mayHaveEffect ? SessionFormat.CLOCK_OF_REPETITION : clock.epochMillis());
             ByteBuffer.wrap(next).position(SEQUENCE_OFFSET).putLong(sequence).putLong(acknowledged);
             ahead = sequence - acknowledged;
             bytes = next;

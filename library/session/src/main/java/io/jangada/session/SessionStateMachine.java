@@ -7,6 +7,7 @@ import io.jangada.api.internal.FolderState;
 import io.jangada.api.internal.NoSessionException;
 import io.jangada.api.internal.SessionListener;
 import io.jangada.core.model.Membership;
+import io.jangada.session.internal.ExecutesAhead;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -84,6 +85,9 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
             this.table = new SessionTable(limits, 0);
         } else {
             throw new IllegalArgumentException(cannotStoreSessions(inner, stored));
+        }
+        if (inner instanceof ExecutesAhead<R> leader) {
+            leader.connect(new Ahead());
         }
     }
 
@@ -219,17 +223,15 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
             return new SessionReply.Expired<>(command.sessionId());
         }
         table.acknowledge(command.sessionId(), session, command.acknowledged());
-        if (command.sequence() <= session.acknowledged()) {
-            return new SessionReply.Stale<>(command.sequence(), session.acknowledged());
-        }
-        int position = session.find(command.sequence());
-        if (position >= 0) {
-            return StoredResults.reply(codec, session.resultAt(position));
-        }
         // Checked before the command is executed: afterwards, its result must be stored.
-        Optional<SessionReply<R>> refusal = refusal(session, command);
-        if (refusal.isPresent()) {
-            return refusal.get();
+        SessionReply<R> known = replyTo(command.sessionId(), session, command.sequence(), command.acknowledged(), 0);
+        if (known != null) {
+            return known;
+        } else if (isOrdered(command.sequence())
+                && inner instanceof ExecutesAhead<?> leader
+                && leader.executesAhead(command.payload())) {
+            return new SessionReply.Refused<>(
+                    SessionReply.Reason.OUT_OF_ORDER, "The leader has not accepted the command yet. Repeat it");
         }
         R result = inner.apply(index, term, command.payload());
         table.store(command.sessionId(), session, command.sequence(), StoredResults.encode(codec, result));
@@ -237,44 +239,79 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         return new SessionReply.Done<>(result, false);
     }
 
+    private boolean isOrdered(long sequence) {
+        return table.keepsOrder && sequence >= SessionCommand.FIRST_ORDERED_SEQUENCE;
+    }
+
     /**
-     * Returns a rejection if a limit is reached, or if the command would overtake an earlier one.
+     * Returns the reply to a repeated command, or a rejection if a limit is reached or the command would overtake an
+     * earlier one. Returns null if the command can be executed.
      *
      * <p>The oldest command without a reply is always within {@code maxResultsPerSession}. If the session has stored
      * results, {@code maxResultBytes} does not apply to that command either, because the client can acknowledge these
      * results only after its reply.
+     *
+     * @param unrecorded the latest command that was executed, if the table lacks it
      */
-    private Optional<SessionReply<R>> refusal(SessionState session, SessionCommand.Execute command) {
+    private @Nullable SessionReply<R> replyTo(
+            long sessionId, SessionState session, long sequence, long acknowledged, long unrecorded) {
+        if (sequence <= session.acknowledged()) {
+            return new SessionReply.Stale<>(sequence, session.acknowledged());
+        }
+        int position = session.find(sequence);
+        if (position >= 0) {
+            return StoredResults.reply(codec, session.resultAt(position));
+        }
         SessionLimits limits = table.limits();
-        long ahead = command.sequence() - session.acknowledged();
+        long ahead = sequence - Math.max(acknowledged, session.acknowledged());
         if (ahead > limits.maxResultsPerSession()) {
-            return Optional.of(new SessionReply.Refused<>(
+            return new SessionReply.Refused<>(
                     SessionReply.Reason.TOO_MANY_RESULTS,
-                    "Sequence " + command.sequence() + " of session " + command.sessionId() + " is " + ahead
+                    "Sequence " + sequence + " of session " + sessionId + " is " + ahead
                             + " ahead of the acknowledged one, and maxResultsPerSession is "
                             + limits.maxResultsPerSession()
                             + ". Acknowledge results, or have fewer commands in progress"
-                            + " (SessionOptions.maxInFlight)"));
+                            + " (SessionOptions.maxInFlight)");
         }
-        if (table.keepsOrder
-                && command.sequence() >= SessionCommand.FIRST_ORDERED_SEQUENCE
-                && ahead > 1
-                && session.find(command.sequence() - 1) < 0) {
-            return Optional.of(new SessionReply.Refused<>(
+        if (isOrdered(sequence) && ahead > 1 && sequence - 1 != unrecorded && session.find(sequence - 1) < 0) {
+            return new SessionReply.Refused<>(
                     SessionReply.Reason.OUT_OF_ORDER,
-                    "The previous command of session " + command.sessionId() + " has not been executed, so this one"
-                            + " had no effect. Repeat it after the previous one"));
+                    "The previous command of session " + sessionId + " has not been executed, so this one"
+                            + " had no effect. Repeat it after the previous one");
         }
         boolean releasesOthers = ahead == 1 && session.count() > 0;
         if (table.resultBytes() >= limits.maxResultBytes() && !releasesOthers) {
-            return Optional.of(new SessionReply.Refused<>(
+            return new SessionReply.Refused<>(
                     SessionReply.Reason.TOO_MANY_RESULT_BYTES,
                     "Results without acknowledgement have " + table.resultBytes()
                             + " bytes, and maxResultBytes is " + limits.maxResultBytes()
                             + ". Wait until clients acknowledge results, or raise the limit with"
-                            + " SessionCommand.setLimits"));
+                            + " SessionCommand.setLimits");
         }
-        return Optional.empty();
+        return null;
+    }
+
+    private final class Ahead implements ExecutesAhead.Table<R> {
+        @Override
+        public @Nullable SessionReply<R> replyTo(long sessionId, long sequence, long acknowledged, long ahead) {
+            SessionState session = table.find(sessionId);
+            return session == null
+                    ? new SessionReply.Expired<>(sessionId)
+                    : SessionStateMachine.this.replyTo(sessionId, session, sequence, acknowledged, ahead);
+        }
+
+        @Override
+        public void record(long nowMillis, long sessionId, long sequence, long acknowledged, R result) {
+            if (nowMillis > table.logTimeMillis()) {
+                table.advanceTo(nowMillis);
+                announce();
+            }
+            SessionState session = table.use(sessionId);
+            if (session != null && sequence > session.acknowledged()) {
+                table.acknowledge(sessionId, session, acknowledged);
+                table.store(sessionId, session, sequence, StoredResults.encode(codec, result));
+            }
+        }
     }
 
     @Override

@@ -17,7 +17,7 @@ final class SessionTable {
     static final byte FIRST_VERSION = 1;
     static final byte ORDERED_VERSION = 2;
 
-    private final LinkedHashMap<Long, SessionState> sessions = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Long, SessionState> sessions = new LinkedHashMap<>();
     private SessionLimits limits;
     private long logTimeMillis;
     private long resultBytes;
@@ -91,11 +91,18 @@ final class SessionTable {
         use(sessionId);
     }
 
+    /** Returns a session without using it; null if it does not exist. */
+    @Nullable
+    SessionState find(long sessionId) {
+        return sessions.get(sessionId);
+    }
+
     /** Returns a session and restarts its time to live; null if it does not exist. */
     @Nullable
     SessionState use(long sessionId) {
         SessionState session = sessions.get(sessionId);
         if (session != null) {
+            sessions.putLast(sessionId, session);
             session.usedAt(logTimeMillis);
             if (changes != null) {
                 changes.used(sessionId, session);

@@ -105,7 +105,9 @@ final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> i
             if (isPiece(entry)) {
                 receive(index, term, entry);
                 return new SessionReply.Done<>(new byte[0], false);
-            } else if (!isSettled && old == null && entry.length > REQUEST_START && entry[0] != OutcomeMachine.FORMAT) {
+            } else if (!isSettled && old == null && entry[0] == OutcomeMachine.FORMAT) {
+                isSettled = true;
+            } else if (!isSettled && old == null && entry.length > REQUEST_START) {
                 // A log without a snapshot shows its format in its first request, after some sessions have opened.
                 isSettled = entry[REQUEST_START] != OldLog.FORMAT;
                 if (!isSettled) {

@@ -10,6 +10,7 @@ import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.FolderBackups;
+import io.jangada.api.internal.MemberLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -240,6 +242,11 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
     @Override
     public void reportWith(Supplier<byte[]> source) {
         ((MemberReports) node()).reportWith(source);
+    }
+
+    @Override
+    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
+        return ((MemberReports) node()).link(receiver);
     }
 
     @Override

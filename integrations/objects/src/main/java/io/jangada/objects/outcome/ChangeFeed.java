@@ -1,6 +1,7 @@
 package io.jangada.objects.outcome;
 
 import java.util.Arrays;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -13,6 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class ChangeFeed implements OutcomeMachine.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
+    private static final Set<String> OWN_TABLES = Set.of(StateLimit.TABLE, HandedWork.ANNOUNCED);
     private static final long RETRY_NANOS = 1_000_000_000;
 
     /** The difference between the version of the previous call and the current one. */
@@ -66,7 +68,7 @@ public final class ChangeFeed implements OutcomeMachine.Observer {
 
     @Override
     public void applied(BatchOutcome outcome) {
-        if (!outcome.changes().stream().allMatch(change -> change.table().equals(StateLimit.TABLE))) {
+        if (!outcome.changes().stream().allMatch(change -> OWN_TABLES.contains(change.table()))) {
             restored();
         }
     }

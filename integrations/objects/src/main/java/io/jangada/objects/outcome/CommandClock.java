@@ -40,7 +40,7 @@ final class CommandClock {
      *
      * @param headMillis the time of the last outcome
      */
-    boolean read(long headMillis, Runnable retry) {
+    boolean read(long headMillis, long nowNanos, Runnable retry) {
         if (waiting != null && !waiting.isDone()) {
             return false;
         }
@@ -51,7 +51,7 @@ final class CommandClock {
             return false;
         }
         groupMillis = request.join().toEpochMilli();
-        readNanos = local.nanoTime();
+        readNanos = nowNanos;
         long latestMillis = Math.max(commandMillis, headMillis);
         commandMillis =
                 latestMillis - groupMillis > MAX_SKEW_MILLIS ? groupMillis : Math.max(groupMillis, latestMillis);

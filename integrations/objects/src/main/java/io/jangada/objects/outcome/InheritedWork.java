@@ -25,6 +25,15 @@ final class InheritedWork {
     private static final int MAX_GROUP_COMMANDS = 256;
     private static final int REQUEST_ID_CHARS = 1 + Long.BYTES;
 
+    /** The next step for a command that may have ended the JVM of a leader. */
+    enum Clearance {
+        RUN,
+        ANNOUNCE,
+        /** Its announcement is not committed yet. */
+        WAIT,
+        REJECT
+    }
+
     /** The requests or the timers. An announcement is the id of the last command that it covers, or empty. */
     private static final class Kind {
         String byPredecessor = "";
@@ -67,7 +76,7 @@ final class InheritedWork {
     }
 
     /** Returns whether the announcements in a head cover this command. */
-    static boolean isIn(String running, PendingWork work) {
+    private static boolean isIn(String running, PendingWork work) {
         return covers(work.number == 0 ? timerIn(running) : requestIn(running), work);
     }
 
@@ -94,7 +103,7 @@ final class InheritedWork {
 
     /** Returns the announcements for the head of the next outcome. */
     String running() {
-        return requests.announced + timers.announced;
+        return requests.announced.concat(timers.announced);
     }
 
     /** Returns whether the previous leader has announced this command, which is the first of its kind. */
@@ -107,10 +116,16 @@ final class InheritedWork {
         return timers.accuses() ? RowMap.numberOf(timers.announced.substring(1)) : 0;
     }
 
-    /** Returns whether this command may run only after its announcement is committed. */
-    boolean contains(PendingWork work) {
+    Clearance clearanceOf(PendingWork work, ObjectVersion committed) {
         boolean isOld = work.number == 0 ? work.dueMillis < startMillis : work.number <= lastRequest;
-        return work.isSuspect() || (isOld && kindOf(work).started < MAX_COMMANDS);
+        if (wasRunning(work)) {
+            return Clearance.REJECT;
+        } else if (!work.isSuspect() && !(isOld && kindOf(work).started < MAX_COMMANDS)) {
+            return Clearance.RUN;
+        } else if (!isIn(running(), work)) {
+            return Clearance.ANNOUNCE;
+        }
+        return isIn(committed.head.running(), work) ? Clearance.RUN : Clearance.WAIT;
     }
 
     /** Announces the group that starts with this command. A suspect timer is alone, so that it harms no other. */
@@ -133,6 +148,6 @@ final class InheritedWork {
     /** Counts a command that starts. */
     void count(PendingWork work) {
         Kind kind = kindOf(work);
-        kind.started = Math.min(MAX_COMMANDS, kind.started + 1);
+        kind.started = Math.min(MAX_COMMANDS, kind.started + (work.number == PendingWork.HANDED ? 0 : 1));
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ public final class ObjectVersion implements StateSnapshot {
     /** The requests without an outcome. */
     final Series requests;
 
-    /** The recent replies: one row for each outcome, under the number of its last request. */
+    /** The recent replies: rows of consecutive ones, under the number of their last request. */
     private final RowMap replies;
 
     final Series events;
@@ -177,21 +178,41 @@ public final class ObjectVersion implements StateSnapshot {
         return event == null ? this : withoutEvent(id).withEvents(events.plus(nowMillis * NUMBERS_PER_MILLI, event));
     }
 
-    ObjectVersion after(BatchOutcome outcome) {
-        long nowMillis = outcome.head().timeMillis();
+    /**
+     * Returns the version after an outcome. Its answers get the latest numbers of requests.
+     *
+     * @param changed the data with the changes of the outcome
+     */
+    ObjectVersion after(BatchOutcome outcome, TableSet changed) {
+        long firstOfTime = outcome.head().timeMillis() * NUMBERS_PER_MILLI;
         Series open = requests;
-        long lastAnswered = 0;
         for (long number : outcome.replies().keySet()) {
             open = open.minus(number);
-            lastAnswered = number;
         }
         Series emitted = events;
         for (byte[] event : outcome.events()) {
-            emitted = emitted.plus(nowMillis * NUMBERS_PER_MILLI, event);
+            emitted = emitted.plus(firstOfTime, event);
         }
-        RowMap recent = lastAnswered == 0 ? replies : replies.with(RowMap.keyOf(lastAnswered), outcome.replyRow());
-        return new ObjectVersion(outcome.head(), open, recent, emitted, aside, data.with(outcome.changes()))
-                .withoutOldReplies();
+        RowMap recent = outcome.replies().isEmpty() ? replies : repliesAfter(outcome);
+        if (!outcome.answers().isEmpty()) {
+            long first = Math.max(open.last + 1, firstOfTime);
+            open = new Series(open.map, first + outcome.answers().size() - 1);
+            recent = recent.with(RowMap.keyOf(open.last), outcome.rowOfAnswers(first));
+        }
+        return new ObjectVersion(outcome.head(), open, recent, emitted, aside, changed).withoutOldReplies();
+    }
+
+    private RowMap repliesAfter(BatchOutcome outcome) {
+        Map<Long, byte[]> all = outcome.replies();
+        if (replies.from(Collections.min(all.keySet())) == null) {
+            return replies.with(RowMap.keyOf(Collections.max(all.keySet())), outcome.rowOf(all));
+        }
+        // Handed requests have numbers among or above these. Each reply must be in the first row from its number on.
+        RowMap recent = replies;
+        for (Map.Entry<Long, byte[]> reply : all.entrySet()) {
+            recent = recent.with(RowMap.keyOf(reply.getKey()), outcome.rowOf(Map.ofEntries(reply)));
+        }
+        return recent;
     }
 
     private ObjectVersion withoutOldReplies() {
@@ -212,7 +233,7 @@ public final class ObjectVersion implements StateSnapshot {
     /** Returns the reply to a request, or null if it is open or its reply has been discarded. */
     byte @Nullable [] replyTo(long number) {
         Map.Entry<String, byte[]> row = replies.from(number);
-        return row == null ? null : BatchOutcome.repliesOf(row.getValue()).get(number);
+        return row == null ? null : BatchOutcome.replyIn(row.getValue(), number);
     }
 
     @Override

@@ -9,8 +9,10 @@ import java.util.Map;
 final class OutcomeBuilder {
     private record Address(String table, String key) {}
 
-    /** The ids of the commands. */
-    final List<String> commands = new ArrayList<>();
+    /** The requests that the members have handed. */
+    final List<HandedRequest> handed = new ArrayList<>();
+
+    int commands;
 
     /** The size with which the events count towards limits. */
     long eventBytes;
@@ -18,18 +20,28 @@ final class OutcomeBuilder {
     private final Map<Address, TableSet.Change> changes = new LinkedHashMap<>();
     private final List<byte[]> events = new ArrayList<>();
     private final Map<Long, byte[]> replies = new LinkedHashMap<>();
+    private final List<BatchOutcome.Answer> answers = new ArrayList<>();
     private long bytes;
 
     /** @param number that of the request, or 0 for a timer */
-    void add(String id, long number, CommandEffect effect) {
-        commands.add(id);
+    void add(long number, CommandEffect effect) {
+        commands++;
         bytes += effect.size();
         change(effect.changes);
-        eventBytes += effect.eventBytes();
-        events.addAll(effect.events);
-        if (number != 0) {
+        if (!effect.events.isEmpty()) {
+            eventBytes += effect.eventBytes();
+            events.addAll(effect.events);
+        }
+        if (number > 0) {
             replies.put(number, effect.reply);
         }
+    }
+
+    void add(HandedRequest request, CommandEffect effect) {
+        add(PendingWork.HANDED, effect);
+        handed.add(request);
+        answers.add(new BatchOutcome.Answer(request.name, request.acknowledged, effect.reply));
+        bytes += BatchOutcome.Answer.HEADER_BYTES;
     }
 
     /** Adds changes, without counting them. */
@@ -40,11 +52,12 @@ final class OutcomeBuilder {
         }
     }
 
+    /** Returns an upper limit for the size of the effects in the entry. */
     long bytes() {
         return bytes;
     }
 
     BatchOutcome build(BatchOutcome.Id previous, BatchOutcome.Head head) {
-        return new BatchOutcome(previous, head, changes.values(), events, replies);
+        return new BatchOutcome(previous, head, changes.values(), events, replies, answers);
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.objects.outcome;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -7,20 +9,23 @@ import io.jangada.api.error.NodeFailedException;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
+import io.jangada.session.internal.ExecutesAhead;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a replicated object. It is a function of bytes, and runs no code of the user.
  *
- * <p>Requests arrive in sessions, and only get a number. The entries of the leader need no session, because a
- * repetition has no effect.
+ * <p>A request only gets a number, which its session stores: when the log has the request, or with its outcome if it was
+ * {@linkplain CommandRoute handed} to the leader. The entries of the leader need no session, because a repetition has
+ * no effect.
  */
 public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> {
     /** The first byte of requests and of the leader's entries. The commands of sessions start with another one. */
@@ -68,11 +73,21 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         default void changed() {}
     }
 
+    /** An outcome, and the data after it. */
+    record Proposed(BatchOutcome outcome, TableSet data) {}
+
     /** The term of the latest request, and the highest number from before that term. */
     private record TermStart(long term, long lastRequest) {}
 
     final List<Observer> observers = new CopyOnWriteArrayList<>();
-    private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(new Requests(), ResultCodec.BYTES);
+    private final Requests requests = new Requests();
+
+    /** Its lock guards its changes, because other threads read the table. */
+    private final SessionStateMachine<byte[]> sessions = new SessionStateMachine<>(requests, ResultCodec.BYTES);
+
+    /** The outcomes that this member has proposed, so that it need not compute their data again. */
+    final Map<BatchOutcome.Id, Proposed> proposed = new ConcurrentHashMap<>();
+
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
     private volatile TermStart termStart = new TermStart(0, 0);
     private volatile RowMap restoredSchema = RowMap.EMPTY;
@@ -107,6 +122,14 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return start.term == term ? start.lastRequest : last;
     }
 
+    /** See {@link ExecutesAhead.Table#replyTo}. Thread-safe. */
+    @Nullable
+    SessionReply<byte[]> replyTo(HandedRequest.Name name, long acknowledged, long ahead) {
+        synchronized (sessions) {
+            return requireNonNull(requests.table).replyTo(name.session(), name.sequence(), acknowledged, ahead);
+        }
+    }
+
     /** Runs a short task after each batch of entries, and after a restore. Thread-safe. */
     public void onChange(Runnable task) {
         observers.add(new Observer() {
@@ -130,7 +153,10 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** Returns a request or entry that has only numbers. */
     public static byte[] numbered(byte kind, long... numbers) {
         ByteBuffer entry = ByteBuffer.allocate(2 + numbers.length * Long.BYTES);
-        entry.put(FORMAT).put(kind).asLongBuffer().put(numbers);
+        entry.put(FORMAT).put(kind);
+        for (long number : numbers) {
+            entry.putLong(number);
+        }
         return entry.array();
     }
 
@@ -140,6 +166,13 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     static int kindOf(byte[] bytes) {
         return bytes.length >= 2 && bytes[0] == FORMAT ? bytes[1] : 0;
+    }
+
+    /** Returns whether the request at this offset is one that the leader runs. */
+    static boolean isCommand(byte[] bytes, int at) {
+        return bytes.length >= at + 2
+                && bytes[at] == FORMAT
+                && (bytes[at + 1] == COMMAND || bytes[at + 1] == LISTENER_COMMAND);
     }
 
     private static boolean isOutcome(byte[] entry) {
@@ -191,7 +224,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
             throw new NodeFailedException("A thread of this object had an error. Restart the process", error);
         }
         return switch (kindOf(entry)) {
-            case 0 -> sessions.apply(index, term, entry);
+            case 0 -> applyToSessions(index, term, entry);
             case OUTCOME, SWITCH -> applyOutcome(entry);
             case DELIVERED -> removeEventsUpTo(numberIn(entry));
             case ASIDE, BACK -> moveEvents(entry);
@@ -199,22 +232,32 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         };
     }
 
-    private SessionReply<byte[]> applyOutcome(byte[] entry) {
-        BatchOutcome outcome;
-        try {
-            outcome = BatchOutcome.decode(entry);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private SessionReply<byte[]> applyToSessions(long index, long term, byte[] entry) {
+        synchronized (sessions) {
+            return sessions.apply(index, term, entry);
         }
+    }
+
+    private SessionReply<byte[]> applyOutcome(byte[] entry) {
+        Proposed own = proposed.get(BatchOutcome.idIn(entry));
+        BatchOutcome outcome = own == null ? BatchOutcome.decode(entry) : own.outcome;
         if (!outcome.previous().equals(version.head.id())) {
             return IGNORED;
-        } else if (kindOf(entry) == SWITCH) {
-            version = StagedChanges.switched(version).after(outcome);
-            observers.forEach(Observer::restored);
-            return APPLIED;
         }
-        version = version.after(outcome);
-        observers.forEach(observer -> observer.applied(outcome));
+        ObjectVersion before = kindOf(entry) == SWITCH ? StagedChanges.switched(version) : version;
+        ObjectVersion next = before.after(outcome, own == null ? before.data().with(outcome.changes()) : own.data);
+        // A thread that sees a command in the sessions must see its reply, and the reverse.
+        synchronized (sessions) {
+            ExecutesAhead.Table<byte[]> table = requireNonNull(requests.table);
+            long nowMillis = outcome.head().timeMillis();
+            long number = next.requests.last() - outcome.answers().size();
+            for (BatchOutcome.Answer answer : outcome.answers()) {
+                byte[] result = numbered(ACCEPTED, ++number);
+                table.record(nowMillis, answer.name.session(), answer.name.sequence(), answer.acknowledged, result);
+            }
+            version = next;
+        }
+        observers.forEach(kindOf(entry) == SWITCH ? Observer::restored : observer -> observer.applied(outcome));
         return APPLIED;
     }
 
@@ -271,13 +314,27 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
 
     @Override
     public void restore(long index, long term, InputStream snapshot) throws IOException {
-        sessions.restore(index, term, snapshot);
+        synchronized (sessions) {
+            sessions.restore(index, term, snapshot);
+        }
         observers.forEach(Observer::restored);
         changed();
     }
 
     /** The part inside the sessions. */
-    private final class Requests implements StateMachine<byte[]> {
+    private final class Requests implements ExecutesAhead<byte[]> {
+        private @Nullable Table<byte[]> table;
+
+        @Override
+        public void connect(Table<byte[]> ofSessions) {
+            table = ofSessions;
+        }
+
+        @Override
+        public boolean executesAhead(byte[] request) {
+            return isCommand(request, 0);
+        }
+
         @Override
         public Optional<StateSnapshot> stateForDigest() {
             return Optional.of(version);
@@ -295,7 +352,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 boolean exists = version.hasEvent(numberIn(request));
                 version = version.withoutEvent(numberIn(request));
                 return RequestCodec.Reply.RESULT.withText(Boolean.toString(exists));
-            } else if (kind != COMMAND && kind != LISTENER_COMMAND) {
+            } else if (!isCommand(request, 0)) {
                 throw otherFormat();
             } else if (version.requests.map().bytes() >= StateLimit.maxRequestBytes(version)) {
                 // The sessions count the length of this text, so it must be the same in all releases.

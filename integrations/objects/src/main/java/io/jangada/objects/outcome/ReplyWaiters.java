@@ -1,8 +1,6 @@
 package io.jangada.objects.outcome;
 
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.session.Proposer;
-import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
-/** The callers on this member whose requests have a number, but no outcome yet. Thread-safe. */
-public final class ReplyWaiters implements OutcomeMachine.Observer {
+/** The callers on this member whose requests are in the log and have a number, but no outcome yet. Thread-safe. */
+final class ReplyWaiters implements OutcomeMachine.Observer {
     private static final long SWEEP_NANOS = 250_000_000;
     private static final byte[] LOST = RequestCodec.Reply.UNKNOWN.withText(
             "The result of the command is lost, because this member has lagged too long or the group was restored."
@@ -27,32 +25,17 @@ public final class ReplyWaiters implements OutcomeMachine.Observer {
     private final Map<Long, Waiter> waiters = new LinkedHashMap<>();
     private boolean sweeps;
 
-    public ReplyWaiters(OutcomeMachine machine, Surroundings surroundings) {
+    ReplyWaiters(OutcomeMachine machine, Surroundings surroundings) {
         this.machine = machine;
         this.surroundings = surroundings;
         machine.observers.add(this);
-    }
-
-    /** Returns a proposer whose replies are those of the outcomes. */
-    public Proposer<byte[]> around(Proposer<byte[]> node) {
-        return new Proposer<>() {
-            @Override
-            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command) {
-                return propose(command, SessionOptions.DEFAULT.attemptTimeout());
-            }
-
-            @Override
-            public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
-                return outcomeOf(node.propose(command, timeout), timeout);
-            }
-        };
     }
 
     /**
      * Replaces the number of an accepted request by the reply of its outcome. A session that repeats a request gets the
      * same number, and so the same reply.
      */
-    public CompletableFuture<SessionReply<byte[]>> outcomeOf(
+    CompletableFuture<SessionReply<byte[]>> outcomeOf(
             CompletableFuture<SessionReply<byte[]>> proposal, Duration timeout) {
         return proposal.thenCompose(reply -> {
             if (reply instanceof SessionReply.Done<byte[]> done
@@ -122,7 +105,7 @@ public final class ReplyWaiters implements OutcomeMachine.Observer {
     }
 
     /** Fails the open calls, after the node has been closed. */
-    public void close() {
+    void close() {
         fail(remove((number, waiter) -> true));
     }
 

@@ -14,6 +14,10 @@ import java.util.List;
  */
 public final class StateLimit {
     static final String TABLE = "limit";
+
+    /** The size of the change that stores the limit. */
+    static final long CHANGE_BYTES = new TableSet.Change(TABLE, "", new byte[2 * Long.BYTES]).size();
+
     static final long MAX_EVENT_BYTES = 32 << 20;
 
     /** The most that the open requests can have, and the replies too. */

@@ -1,8 +1,9 @@
 package io.jangada.objects.outcome;
 
 import io.jangada.api.Leadership;
-import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.RaftException;
 import io.jangada.objects.outcome.CommandEffect.Harm;
+import io.jangada.objects.outcome.InheritedWork.Clearance;
 import io.jangada.session.SessionReply;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
     private static final int MAX_BATCH_COMMANDS = 256;
+    private static final int MAX_BATCH_BYTES = 256 << 10;
     private static final int MAX_IN_FLIGHT = 8;
 
     /** With this many outcomes in flight, only a full batch is proposed. */
@@ -66,9 +68,11 @@ public final class TransactionRunner {
     private final OutcomeMachine machine;
     private final Program program;
     private final Bounds bounds;
-    private final Duration deadline;
+    private final long deadlineMillis;
     private final Surroundings surroundings;
     private final InheritedWork inherited;
+    private final HandedQueue queue;
+    private final HandedWork handed;
     private final WorkTurns turns = new WorkTurns();
     private final CommandClock clock;
     private final StateLimit limit;
@@ -83,7 +87,6 @@ public final class TransactionRunner {
     private long lastRequest;
     private long lastSequence;
     private int inFlight;
-    private long maxBatchBytes = 256 << 10;
 
     /** True from a failed outcome until all later ones have ended, and a pause has passed. */
     private boolean recovering;
@@ -103,6 +106,7 @@ public final class TransactionRunner {
             Leadership<SessionReply<byte[]>> leadership,
             Supplier<CompletableFuture<Instant>> groupTime,
             OutcomeMachine machine,
+            HandedQueue queue,
             Program program,
             Bounds bounds,
             Duration deadline,
@@ -111,11 +115,33 @@ public final class TransactionRunner {
         this.machine = machine;
         this.program = program;
         this.bounds = bounds;
-        this.deadline = deadline;
+        this.deadlineMillis = deadline.toMillis();
         this.surroundings = surroundings;
         this.clock = new CommandClock(groupTime, surroundings.clock());
         this.limit = new StateLimit(machine, bounds.stateBytes);
         this.inherited = new InheritedWork(machine, leadership.term());
+        this.queue = queue;
+        this.handed = new HandedWork(queue, machine);
+    }
+
+    /** Begins the work, which ends with the leadership. */
+    public void start() {
+        queue.onArrival(this::wake);
+        leadership.ended().thenRun(this::stop);
+        wake();
+    }
+
+    private synchronized void stop() {
+        queue.onArrival(() -> {});
+        if (running == null) {
+            handed.declineAll();
+        }
+        discardBatch();
+    }
+
+    private void discardBatch() {
+        batch.handed.forEach(queue::decline);
+        batch = new OutcomeBuilder();
     }
 
     /** Looks for work, in another thread. */
@@ -138,39 +164,33 @@ public final class TransactionRunner {
 
     private synchronized @Nullable Running next() {
         while (!recovering && inFlight < MAX_IN_FLIGHT && leadership.isActive()) {
+            boolean isUpgraded = machine.isUpgraded();
             ObjectVersion committed = machine.version();
-            if (inFlight == 0 && batch.commands.isEmpty()) {
+            if (inFlight == 0 && batch.commands == 0) {
                 data = committed.data();
                 head = committed.head;
                 lastRequest = 0;
                 limit.uncommittedEventBytes = 0;
                 inherited.resetTo(head.running());
+                handed.reset();
             }
-            if (!program.accepts(data)) {
-                break;
-            }
-            PendingWork work = choose(committed);
+            long nowNanos = surroundings.clock().nanoTime();
+            PendingWork work = program.accepts(data) ? choose(committed, isUpgraded, nowNanos) : null;
             if (work == null) {
                 break;
-            } else if (inherited.wasRunning(work)) {
-                add(work, CommandEffect.rejected(InheritedWork.REASON).harming(Harm.MAY_END_JVM));
-            } else if (refusal != null && refusal.id.equals(work.id)) {
-                add(work, CommandEffect.rejected(refusal.reason).harming(Harm.MAY_STALL));
-            } else if (work.waitedMillis(committed, clock.groupMillis) > deadline.toMillis()) {
-                String reason = "The command has waited for more than " + deadline.toMillis()
-                        + " ms, and had no effect. Look for slow commands in the log of the leader, or send fewer";
-                add(work, CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText(reason)));
-            } else if (inherited.contains(work) && !InheritedWork.isIn(inherited.running(), work)) {
-                inherited.announce(work, committed, data);
-                propose();
-            } else if (inherited.contains(work) && !InheritedWork.isIn(committed.head.running(), work)) {
+            }
+            Clearance clearance =
+                    isHanded(work) ? handed.clearanceOf(work, data, committed) : inherited.clearanceOf(work, committed);
+            CommandEffect rejection = rejectionOf(work, clearance, committed);
+            if (rejection != null) {
+                add(work, rejection);
+            } else if (clearance == Clearance.ANNOUNCE) {
+                announce(work, committed);
+            } else if (clearance == Clearance.WAIT) {
                 break;
             } else {
                 inherited.count(work);
-                running = new Running(
-                        work,
-                        new UserCall(work.input(data), surroundings.clock().nanoTime()),
-                        clock.commandMillis);
+                running = new Running(work, new UserCall(work.input(data), nowNanos), clock.commandMillis);
                 running.call.isScheduled = work.number == 0;
                 tickLater();
                 return running;
@@ -183,13 +203,18 @@ public final class TransactionRunner {
         return null;
     }
 
+    private static boolean isHanded(PendingWork work) {
+        return work.number == PendingWork.HANDED;
+    }
+
     /** Returns the next command, or null. The runner wakes when the time is known, and when a timer is due. */
-    private @Nullable PendingWork choose(ObjectVersion committed) {
+    private @Nullable PendingWork choose(ObjectVersion committed, boolean isUpgraded, long nowNanos) {
         PendingWork request = PendingWork.requestAfter(committed, lastRequest);
         PendingWork timer = PendingWork.firstTimer(data);
+        HandedRequest direct = isUpgraded ? handed.next(committed, request) : null;
         inherited.trim(request, timer);
-        if (request != null || timer != null) {
-            if (!clock.read(head.timeMillis(), this::wake)) {
+        if (request != null || timer != null || direct != null) {
+            if (!clock.read(head.timeMillis(), nowNanos, this::wake)) {
                 return null;
             }
             inherited.timeIs(clock.groupMillis);
@@ -197,13 +222,46 @@ public final class TransactionRunner {
         // These are first, so that no command can schedule a timer among the announced ones.
         if (inherited.wasRunning(request) || inherited.wasRunning(timer)) {
             return inherited.wasRunning(request) ? request : timer;
+        } else if (direct != null) {
+            long arrivalMillis = clock.groupMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - direct.arrivalNanos);
+            request = PendingWork.handed(direct.name.id(), arrivalMillis, direct.request);
         }
         PendingWork due = timer != null && timer.dueMillis <= clock.groupMillis ? timer : null;
-        PendingWork work = turns.choose(request, due, surroundings.clock().nanoTime());
+        PendingWork work = turns.choose(request, due, nowNanos);
         if (work == null && timer != null) {
             setAlarm(timer.dueMillis);
         }
         return work;
+    }
+
+    private @Nullable CommandEffect rejectionOf(PendingWork work, Clearance clearance, ObjectVersion committed) {
+        long waitedMillis =
+                isHanded(work) ? clock.groupMillis - work.dueMillis : work.waitedMillis(committed, clock.groupMillis);
+        if (clearance == Clearance.REJECT) {
+            return CommandEffect.rejected(InheritedWork.REASON).harming(Harm.MAY_END_JVM);
+        } else if (refusal != null && refusal.id.equals(work.id)) {
+            return CommandEffect.rejected(refusal.reason).harming(Harm.MAY_STALL);
+        } else if (waitedMillis > deadlineMillis) {
+            return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText("The command has waited for more than "
+                    + deadlineMillis + " ms, and had no effect. Look for slow commands in the log of the leader, or"
+                    + " send fewer"));
+        }
+        return null;
+    }
+
+    private void announce(PendingWork work, ObjectVersion committed) {
+        flush();
+        if (isHanded(work)) {
+            change(handed.announce(data, roomBytes()));
+        } else {
+            inherited.announce(work, committed, data);
+        }
+        propose();
+    }
+
+    private void change(List<TableSet.Change> changes) {
+        data = data.with(changes);
+        batch.change(changes);
     }
 
     /** Returns false if the call was abandoned. Another thread has then taken over. */
@@ -216,26 +274,60 @@ public final class TransactionRunner {
         return true;
     }
 
+    /** Returns the room for effects in one entry. */
+    private long roomBytes() {
+        return queue.maxEntryBytes - BatchOutcome.EMPTY_BYTES - StateLimit.CHANGE_BYTES - 3L * inherited.running().length();
+    }
+
+    /** Returns the whole effect of a command, with the changes of its timer or announcement. */
+    private CommandEffect completed(PendingWork work, CommandEffect ran) {
+        // A postponed timer must leave the announced range, also if the clock was set back.
+        return isHanded(work)
+                ? handed.completed(work, ran, data)
+                : work.completed(ran, data, Math.max(clock.nowMillis(), inherited.announcedMillis()));
+    }
+
     private void add(PendingWork work, CommandEffect ran) {
         if (recovering) {
             return;
         }
-        // A postponed timer must leave the announced range, also if the clock was set back.
-        CommandEffect effect = work.completed(ran, data, Math.max(clock.nowMillis(), inherited.announcedMillis()));
-        if (batch.bytes() + effect.size() > maxBatchBytes) {
+        long roomBytes = roomBytes() - BatchOutcome.Answer.HEADER_BYTES;
+        CommandEffect effect = completed(work, ran);
+        long bytes = effect.size() > roomBytes ? exactSizeOf(effect) : effect.size();
+        if (bytes > roomBytes) {
+            String reason = "Its changes, events and result have " + bytes + " bytes, and do not fit into one log entry."
+                    + " Change fewer rows in one command, or raise maxCommandBytes, which is " + queue.maxEntryBytes;
+            effect = completed(work, CommandEffect.rejected(reason).harming(Harm.MAY_STALL));
+        }
+        long maxBytes = Math.min(roomBytes, MAX_BATCH_BYTES);
+        if (batch.bytes() + bytes > maxBytes) {
             flush();
+        }
+        if (recovering) {
+            return;
         }
         data = data.with(effect.changes);
         lastRequest = Math.max(lastRequest, work.number);
         limit.uncommittedEventBytes += effect.eventBytes();
-        batch.add(work.id, work.number, effect);
-        if (batch.commands.size() >= MAX_BATCH_COMMANDS || batch.bytes() > maxBatchBytes) {
+        if (isHanded(work)) {
+            batch.add(handed.take(), effect);
+        } else {
+            batch.add(work.number, effect);
+        }
+        if (batch.commands >= MAX_BATCH_COMMANDS || batch.bytes() > maxBytes) {
             flush();
         }
     }
 
+    private static long exactSizeOf(CommandEffect effect) {
+        OutcomeBuilder alone = new OutcomeBuilder();
+        alone.add(1, effect);
+        BatchOutcome.Head first = BatchOutcome.Head.FIRST;
+        return alone.build(first.id(), first).encode().length + Integer.BYTES - BatchOutcome.EMPTY_BYTES;
+    }
+
     private void flush() {
-        if (!batch.commands.isEmpty()) {
+        if (batch.commands > 0) {
             propose();
         }
     }
@@ -244,22 +336,20 @@ public final class TransactionRunner {
         if (recovering) {
             return;
         }
-        List<TableSet.Change> newLimit = limit.changesFor(data);
-        data = data.with(newLimit);
-        batch.change(newLimit);
+        change(limit.changesFor(data));
         inherited.trim(PendingWork.requestAfter(machine.version(), lastRequest), PendingWork.firstTimer(data));
         BatchOutcome.Id previous = head.id();
         head = new BatchOutcome.Head(
                 new BatchOutcome.Id(leadership.term(), ++lastSequence), clock.commandMillis, inherited.running());
-        byte[] entry = batch.build(previous, head).encode();
-        List<String> commands = batch.commands;
-        int size = entry.length;
-        long eventBytes = batch.eventBytes;
+        OutcomeBuilder sent = batch;
+        BatchOutcome outcome = sent.build(previous, head);
         batch = new OutcomeBuilder();
         inFlight++;
-        leadership.propose(entry).whenComplete((reply, failure) -> {
+        machine.proposed.put(head.id(), new OutcomeMachine.Proposed(outcome, data));
+        leadership.propose(outcome.encode()).whenComplete((reply, failure) -> {
             try {
-                ended(commands, size, eventBytes, reply, failure);
+                machine.proposed.remove(outcome.head().id());
+                ended(sent, outcome, reply, failure instanceof CompletionException ? failure.getCause() : failure);
             } catch (Error e) {
                 machine.fail(e);
             }
@@ -267,23 +357,17 @@ public final class TransactionRunner {
     }
 
     private synchronized void ended(
-            List<String> commands,
-            int size,
-            long eventBytes,
-            @Nullable SessionReply<byte[]> reply,
-            @Nullable Throwable failure) {
+            OutcomeBuilder sent, BatchOutcome outcome, @Nullable SessionReply<byte[]> reply, @Nullable Throwable why) {
         inFlight--;
-        limit.uncommittedEventBytes -= eventBytes;
-        Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (why instanceof CommandTooLargeException && !recovering && commands.size() == 1) {
-            refusal = new Refusal(
-                    commands.get(0),
-                    "Its changes, events and result do not fit into one log entry. Change fewer rows in one command. "
-                            + why.getMessage());
-        } else if (why instanceof CommandTooLargeException && !recovering) {
-            maxBatchBytes = Math.min(maxBatchBytes, size / 2);
+        limit.uncommittedEventBytes -= sent.eventBytes;
+        if (reply != null && OutcomeMachine.wasApplied(reply)) {
+            handed.committed(outcome.answers());
+        } else {
+            recovering = true;
+            if (reply != null || (why instanceof RaftException known && known.hadNoEffect())) {
+                sent.handed.forEach(queue::decline);
+            }
         }
-        recovering |= reply == null || !OutcomeMachine.wasApplied(reply);
         if (!recovering) {
             wake();
         } else if (inFlight == 0 && leadership.isActive()) {
@@ -295,7 +379,7 @@ public final class TransactionRunner {
         if (running != null) {
             surroundings.clock().after(RETRY_NANOS, this::recover); // It runs on the data that is discarded.
         } else {
-            batch = new OutcomeBuilder();
+            discardBatch();
             recovering = false;
             wake();
         }

@@ -146,7 +146,7 @@ final class OutcomeMachineTest {
         BatchOutcome emits =
                 new BatchOutcome(FIRST, BatchOutcome.Head.FIRST, List.of(), List.of(new byte[1]), Map.of());
 
-        assertThat(start.after(emits).events().rows().keySet())
+        assertThat(start.after(emits, start.data()).events().rows().keySet())
                 .map(RowMap::numberOf)
                 .containsExactly(7L, 9_000L);
     }

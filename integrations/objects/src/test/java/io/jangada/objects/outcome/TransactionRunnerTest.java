@@ -84,6 +84,7 @@ final class TransactionRunnerTest {
                 new Term(term),
                 () -> CompletableFuture.completedFuture(Instant.ofEpochMilli(process.epochMillis())),
                 machine,
+                new HandedQueue(term, 1 << 20, reply -> {}),
                 program,
                 TransactionRunner.Bounds.DEFAULT,
                 Duration.ofMinutes(1),

@@ -13,6 +13,12 @@ public final class SessionFormat {
     /** The version of the encoding, and the first byte of every command. */
     public static final byte VERSION = 1;
 
+    /**
+     * The clock value with which a client reports that an earlier copy of a command may have run. The node replaces
+     * each value, so all releases accept it.
+     */
+    public static final long CLOCK_OF_REPETITION = 0;
+
     public static final int CLOCK_OFFSET = 2;
     public static final long MAX_NOW_MILLIS = 253_402_300_799_999L;
     public static final int EXECUTE_HEADER_BYTES = 38;

@@ -49,6 +49,7 @@ public sealed interface Notice {
             new Id(-15, Origin.class, in -> new Origin(in.number(), in.number() != 0)),
             new Id(-16, ReportQuery.class, in -> new ReportQuery(in.number())),
             new Id(-17, Report.class, in -> new Report(in.number(), in.sized())),
+            new Id(-18, Program.class, in -> new Program(in.sizedList(MAX_COUNT))),
         };
 
         public static Id of(Class<?> type) {
@@ -89,22 +90,11 @@ public sealed interface Notice {
 
         @Override
         public byte[] bytes() {
-            int size = 0;
-            for (byte[] command : commands) {
-                size += Integer.BYTES + command.length;
-            }
-            NoticeBytes out = NoticeBytes.withRoom(size, term, firstId, afterId, commands.size());
-            commands.forEach(out::putSized);
-            return out.array();
+            return NoticeBytes.withList(commands, term, firstId, afterId);
         }
 
         private static Commands read(NoticeBytes in) {
-            long term = in.number();
-            long firstId = in.number();
-            long afterId = in.number();
-            byte[][] commands = new byte[in.count(MAX_COUNT)][];
-            Arrays.setAll(commands, i -> in.sized());
-            return new Commands(term, firstId, afterId, Arrays.asList(commands));
+            return new Commands(in.number(), in.number(), in.number(), in.sizedList(MAX_COUNT));
         }
     }
 
@@ -256,6 +246,14 @@ public sealed interface Notice {
             NoticeBytes out = NoticeBytes.withRoom(Integer.BYTES + content.length, round);
             out.putSized(content);
             return out.array();
+        }
+    }
+
+    /** Messages between the programs of two members. */
+    record Program(List<byte[]> messages) implements Notice {
+        @Override
+        public byte[] bytes() {
+            return NoticeBytes.withList(messages);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.core.notice;
 
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A position in the big-endian bytes of a notice. A read beyond their end throws an {@link IllegalArgumentException}.
@@ -18,6 +19,17 @@ public final class NoticeBytes {
     /** Returns the bytes of these numbers, eight for each. */
     public static byte[] of(long... numbers) {
         return withRoom(0, numbers).bytes;
+    }
+
+    /** Returns the bytes of these numbers, the count of the arrays, and each array after its length. */
+    static byte[] withList(List<byte[]> arrays, long... numbers) {
+        int size = Long.BYTES;
+        for (byte[] array : arrays) {
+            size += Integer.BYTES + array.length;
+        }
+        NoticeBytes out = withRoom(size, numbers).put(arrays.size());
+        arrays.forEach(out::putSized);
+        return out.bytes;
     }
 
     static NoticeBytes withRoom(int followingBytes, long... numbers) {
@@ -85,6 +97,12 @@ public final class NoticeBytes {
     /** Reads what {@link #putSized} has written. */
     byte[] sized() {
         return take(number(Integer.BYTES));
+    }
+
+    List<byte[]> sizedList(int limit) {
+        byte[][] arrays = new byte[count(limit)][];
+        Arrays.setAll(arrays, i -> sized());
+        return Arrays.asList(arrays);
     }
 
     public byte[] take(long length) {

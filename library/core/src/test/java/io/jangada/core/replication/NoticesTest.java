@@ -50,6 +50,7 @@ class NoticesTest {
         check(new Notice.Origin(5, true), -15, "", 5, 1);
         check(new Notice.ReportQuery(5), -16, "", 5);
         check(new Notice.Report(5, new byte[] {-1}), -17, "00000001ff", 5);
+        check(new Notice.Program(List.of(new byte[] {-1}, new byte[0])), -18, "00000001ff00000000", 2);
     }
 
     @Test

@@ -1,0 +1,152 @@
+package io.jangada.objects.outcome;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.objects.outcome.HandedRequest.Kind;
+import io.jangada.objects.outcome.HandedRequest.Name;
+import io.jangada.objects.outcome.InheritedWork.Clearance;
+import io.jangada.session.SessionReply;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the handed requests that the {@link TransactionRunner} may run, which guards it with its lock.
+ *
+ * <p>Only outcomes execute such commands, and each outcome names its predecessor. So the committed sessions and the own
+ * outcomes in flight show exactly which commands have run before the next one.
+ *
+ * <p>A repeated request may have ended the JVM of a leader. It runs only after a row that announces it is committed,
+ * and a later leader that finds this row rejects it.
+ */
+final class HandedWork {
+    /** The announced commands by their ids. A row has the term of its leader. */
+    static final String ANNOUNCED = "announced";
+
+    private static final int MAX_GROUP_COMMANDS = 256;
+
+    private final HandedQueue queue;
+    private final OutcomeMachine machine;
+    private final byte[] ownTerm;
+
+    /** For each session with an uncommitted command, the latest sequence number that has run. */
+    private final Map<Long, Long> ahead = new HashMap<>();
+
+    private Deque<HandedRequest> waiting = new ArrayDeque<>();
+
+    /** The requests in the log up to this number run before the waiting ones, because they can be earlier calls. */
+    private long lastLogged;
+
+    /** Doubles with each announcement, because each costs a commit, and a group is rejected as a whole. */
+    private int groupSize = 1;
+
+    HandedWork(HandedQueue queue, OutcomeMachine machine) {
+        this.queue = queue;
+        this.machine = machine;
+        this.ownTerm = ByteBuffer.allocate(Long.BYTES).putLong(queue.term).array();
+    }
+
+    /**
+     * Returns the next request, unless an open request of the log precedes it. Removes those that must not run.
+     *
+     * @param committed a version from after the upgrade, when the log has got its last ordered command
+     */
+    @Nullable
+    HandedRequest next(ObjectVersion committed, @Nullable PendingWork logged) {
+        while (true) {
+            if (waiting.isEmpty()) {
+                waiting = queue.takeAll(waiting);
+                lastLogged = committed.requests.last();
+            }
+            HandedRequest first = waiting.peek();
+            if (first == null || (logged != null && logged.number <= lastLogged)) {
+                return null;
+            }
+            long latest = ahead.getOrDefault(first.name.session(), 0L);
+            SessionReply<byte[]> reply = machine.replyTo(first.name, first.acknowledged, latest);
+            // The origin gets the result of such a command when it applies the outcome.
+            boolean hasRun = reply instanceof SessionReply.Done || (isOpen(reply) && first.name.sequence() <= latest);
+            if (!hasRun && reply == null && first.kind != Kind.QUERY) {
+                return first;
+            } else if (!hasRun) {
+                queue.decline(first);
+            }
+            waiting.remove();
+        }
+    }
+
+    private static boolean isOpen(@Nullable SessionReply<byte[]> reply) {
+        return reply == null || reply instanceof SessionReply.Refused;
+    }
+
+    private boolean isOpen(Name name) {
+        return isOpen(machine.replyTo(name, 0, 0));
+    }
+
+    /** Returns whether the {@link #next} request may run. */
+    Clearance clearanceOf(PendingWork work, TableSet data, ObjectVersion committed) {
+        byte[] announcer = data.table(ANNOUNCED).rows().get(work.id);
+        if (announcer == null) {
+            return waiting.element().kind == Kind.REPEATED ? Clearance.ANNOUNCE : Clearance.RUN;
+        } else if (!Arrays.equals(announcer, ownTerm)) {
+            return Clearance.REJECT;
+        }
+        return committed.data().table(ANNOUNCED).rows().containsKey(work.id) ? Clearance.RUN : Clearance.WAIT;
+    }
+
+    /** Returns changes that announce the next repeated requests, and remove the rows that no caller can need. */
+    List<TableSet.Change> announce(TableSet data, long maxBytes) {
+        SharedTree<byte[]> announced = data.table(ANNOUNCED).rows();
+        List<TableSet.Change> changes = new ArrayList<>();
+        waiting.stream()
+                .filter(each -> each == waiting.peek() || (each.kind == Kind.REPEATED && isOpen(each.name)))
+                .filter(each -> !announced.containsKey(each.name.id()))
+                .limit(groupSize)
+                .forEach(each -> changes.add(new TableSet.Change(ANNOUNCED, each.name.id(), ownTerm)));
+        announced.keySet().stream()
+                .filter(id -> !isOpen(Name.of(id)))
+                .forEach(id -> changes.add(new TableSet.Change(ANNOUNCED, id, null)));
+        groupSize = Math.min(2 * groupSize, MAX_GROUP_COMMANDS);
+        return changes.subList(0, Math.clamp(maxBytes / changes.getFirst().size(), 1, changes.size()));
+    }
+
+    /** Adds the removal of its announcement to the effect of the {@link #next} request. */
+    CommandEffect completed(PendingWork work, CommandEffect effect, TableSet data) {
+        if (!data.table(ANNOUNCED).rows().containsKey(work.id)) {
+            return effect;
+        }
+        List<TableSet.Change> changes = new ArrayList<>(effect.changes);
+        changes.add(new TableSet.Change(ANNOUNCED, work.id, null));
+        return new CommandEffect(effect.reply, changes, effect.events);
+    }
+
+    /** Removes the {@link #next} request, because it has a reply. */
+    HandedRequest take() {
+        HandedRequest request = requireNonNull(waiting.poll());
+        ahead.put(request.name.session(), request.name.sequence());
+        return request;
+    }
+
+    /** Records that the sessions have these commands. */
+    void committed(List<BatchOutcome.Answer> answers) {
+        answers.forEach(answer -> ahead.remove(answer.name.session(), answer.name.sequence()));
+    }
+
+    /** Continues on the committed version. */
+    void reset() {
+        ahead.clear();
+    }
+
+    /** Declines all requests that have not run, because this leadership has ended. */
+    void declineAll() {
+        waiting.forEach(queue::decline);
+        waiting.clear();
+        queue.takeAll(new ArrayDeque<>()).forEach(queue::decline);
+    }
+}

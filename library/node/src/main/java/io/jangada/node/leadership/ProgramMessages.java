@@ -1,0 +1,74 @@
+package io.jangada.node.leadership;
+
+import io.jangada.api.internal.MemberLink;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.notice.Notice;
+import io.jangada.node.duty.Duty;
+import io.jangada.node.duty.Turn;
+import io.jangada.node.request.Inbox;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Passes the messages of a {@link MemberLink} to the program. Only for the thread of the loop. */
+public final class ProgramMessages implements Duty {
+    private BiConsumer<NodeId, byte[]> receiver = (member, message) -> {};
+
+    /** Registers the receiver, and returns the sending side. Thread-safe. */
+    public static MemberLink link(
+            Supplier<ProgramMessages> duty, Inbox<?> inbox, RaftConfig config, BiConsumer<NodeId, byte[]> receiver) {
+        inbox.run(turn -> duty.get().receiver = receiver);
+        return new Sender(inbox, config);
+    }
+
+    @Override
+    public void receive(NodeId from, Notice notice, Turn turn) {
+        if (notice instanceof Notice.Program batch && turn.members().isMember(from)) {
+            batch.messages().forEach(message -> receiver.accept(from, message));
+        }
+    }
+
+    /** Joins the consecutive messages for one member that arrive before the next turn of the loop. */
+    private static final class Sender implements MemberLink {
+        private final Inbox<?> inbox;
+        private final RaftConfig config;
+        private NodeId addressee = NodeId.NONE;
+        private List<byte[]> batch = List.of();
+        private long batchBytes;
+
+        Sender(Inbox<?> inbox, RaftConfig config) {
+            this.inbox = inbox;
+            this.config = config;
+        }
+
+        @Override
+        public synchronized void send(NodeId member, byte[] message) {
+            batchBytes += Integer.BYTES + message.length;
+            if (!member.equals(addressee)
+                    || batch.size() == Notice.MAX_COUNT
+                    || batchBytes > config.limits().maxAppendBytes()) {
+                List<byte[]> next = new ArrayList<>();
+                addressee = member;
+                batch = next;
+                batchBytes = message.length;
+                inbox.run(turn -> turn.send(member, new Notice.Program(closed(next))));
+            }
+            batch.add(message);
+        }
+
+        private synchronized List<byte[]> closed(List<byte[]> messages) {
+            if (messages == batch) {
+                addressee = NodeId.NONE;
+                batch = List.of();
+            }
+            return messages;
+        }
+
+        @Override
+        public RaftConfig config() {
+            return config;
+        }
+    }
+}
