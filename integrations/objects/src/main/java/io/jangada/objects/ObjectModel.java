@@ -52,6 +52,7 @@ final class ObjectModel<S> {
     final Release release;
     private final RequestBindings queries;
     private final Supplier<? extends S> initial;
+    private final List<DeclaredIndexes> indexes;
     private final Map<String, List<Step>> steps = new LinkedHashMap<>();
 
     ObjectModel(
@@ -80,9 +81,14 @@ final class ObjectModel<S> {
                         + ": its table is shared or a view. Initialize the field with new Table<>()");
             }
         }
+        this.indexes = DeclaredIndexes.of(state, first, bindings);
         evolution.migrations.forEach((name, migration) -> steps.put(name, migration.bind(bindings)));
         bindings.requireNoProblems();
-        Release.Classes classes = new Release.Classes(state, this.events, this.commands.requests);
+        Release.Classes classes = new Release.Classes(
+                state,
+                this.events,
+                this.commands.requests,
+                indexes.stream().map(DeclaredIndexes::cache).toList());
         this.release = new Release(classes, steps, evolution.added, varyingTables(first, second, bindings), bindings);
         bindings.requireNoProblems();
     }
@@ -111,13 +117,14 @@ final class ObjectModel<S> {
                 element -> element.isAnnotationPresent(StoredName.class)
                         ? element.getAnnotation(StoredName.class).value()
                         : null,
-                Table.class);
+                Table.class,
+                TableIndex.class);
     }
 
     /** Returns the stored form of a state whose tables were filled without a group. */
     TableSet dataOf(S filled) {
-        return TableSet.EMPTY.with(
-                new WorkingCopy<>(state, () -> filled, new UserCall(TableSet.EMPTY, 0), null, true).changes(false));
+        UserCall call = new UserCall(TableSet.EMPTY, 0);
+        return TableSet.EMPTY.with(new WorkingCopy<>(state, () -> filled, indexes, call, null, true).changes(false));
     }
 
     /** Returns these classes for the data of format 1. */
@@ -173,12 +180,12 @@ final class ObjectModel<S> {
     /** Returns the copy on which a command runs. */
     WorkingCopy<S> copyToChange(UserCall call) {
         return new WorkingCopy<>(
-                state, initial, call, release.forReading(call.data).ofState(), true);
+                state, initial, indexes, call, release.forReading(call.data).ofState(), true);
     }
 
     S copyOf(UserCall call) {
         return new WorkingCopy<>(
-                        state, initial, call, release.forReading(call.data).ofState(), false)
+                        state, initial, indexes, call, release.forReading(call.data).ofState(), false)
                 .state;
     }
 

@@ -50,8 +50,8 @@ public final class ObjectSchema<S> {
     }
 
     /**
-     * Runs the pending migrations on a backup in memory, and reads each row, key, event and scheduled command. Returns
-     * a copy of the resulting state, for your own assertions.
+     * Runs the pending migrations on a backup in memory, and reads each row, key, event and scheduled command. Builds
+     * and checks each index. Returns a copy of the resulting state, for your own assertions.
      */
     public S assertOpens(Path backup) throws IOException {
         OutcomeMachine machine = new OutcomeMachine();

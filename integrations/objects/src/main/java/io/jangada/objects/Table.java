@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       {@code Duration}, a local date or time, an enum, or a record of these. Enums are sorted by their names, records
  *       by their components, and all others in their natural order.
  *   <li>Keys and values must not be null.
+ *   <li>A {@link TableIndex} finds rows by another value than their key.
  *   <li>An iterator continues after any change of the table. The range of a view is narrowed to that of its parent.
  *   <li>A table also works without a group, as in a unit test.
  *   <li>As with a {@code TreeMap}, several threads may read a table while no thread adds or removes a row.
@@ -58,6 +59,9 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
     };
 
     final TableRows rows;
+
+    /** The number of declared indexes. The start refuses one that no field of the state has. */
+    int indexCount;
 
     /** The lowest stored key of this view, and the first one above it. */
     private final String from;
@@ -100,7 +104,40 @@ public final class Table<K, V> extends AbstractMap<K, V> implements NavigableMap
         return () -> view.new Pages();
     }
 
-    private static String stored(@Nullable Object key) {
+    /**
+     * Declares an index of this table, for a field of the state.
+     *
+     * @param value returns the value of a row, or null to omit the row. It must depend only on the row
+     * @throws IllegalStateException if this is a view, or the table of a running command or query
+     */
+    public <I> TableIndex<I, K, V> index(Function<? super V, ? extends @Nullable I> value) {
+        return declare(new TableIndex<>(this, value, false));
+    }
+
+    /**
+     * Declares an {@linkplain #index index} in which each value has at most one row. A command that ends with a new
+     * duplicate is rejected. A table without a group has no commands, and accepts duplicates.
+     */
+    public <I> TableIndex<I, K, V> unique(Function<? super V, ? extends @Nullable I> value) {
+        return declare(new TableIndex<>(this, value, true));
+    }
+
+    private <I> TableIndex<I, K, V> declare(TableIndex<I, K, V> index) {
+        if (!isWhole() || rows.isAttached()) {
+            throw new IllegalStateException("Cannot declare an index on a view, or in a command or query. Declare it on"
+                    + " the whole table, in the initializer of a field of the state");
+        }
+        indexCount++;
+        return index;
+    }
+
+    @Nullable
+    Entry<K, V> entryIfPresent(String stored) {
+        V value = (V) rows.get(stored);
+        return value == null ? null : new Row(stored, value);
+    }
+
+    static String stored(@Nullable Object key) {
         return KEYS.get(Bindings.classOf(requireNonNull(key, "key"))).encode(key);
     }
 

@@ -3,6 +3,8 @@ package io.jangada.objects;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.jangada.objects.index.IndexCache;
+import io.jangada.objects.index.IndexTree;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +46,13 @@ final class WorkingCopy<S> {
 
     /**
      * @param initial the state if the data has none. Its rows are added to each table that the data does not know
+     * @param indexes those of the tables that have indexes
      * @param writes whether the changes will be stored
      */
     WorkingCopy(
             Bindings.OfState bindings,
             Supplier<? extends S> initial,
+            List<DeclaredIndexes> indexes,
             UserCall call,
             @Nullable Defaults defaults,
             boolean writes) {
@@ -66,6 +71,9 @@ final class WorkingCopy<S> {
                 : (S) requireNonNull(scope.readPart(bindings.root(), storedRoot, "the state"));
         for (Binding.OfTable table : bindings.tables()) {
             tables.add(new Attached(table, storedRoot == null ? null : storedRoot.get(table.name)));
+        }
+        for (DeclaredIndexes each : indexes) {
+            tables.get(bindings.tables().indexOf(each.cache().table)).attach(each);
         }
     }
 
@@ -95,6 +103,7 @@ final class WorkingCopy<S> {
                         "It has replaced the table " + table.binding.field.getName() + ". Call clear() on it instead");
             }
             TableRows rows = table.table.rows;
+            int first = changes.size();
             for (String key : rows.removed) {
                 if (!rows.touched.containsKey(key) && table.stored.rows().containsKey(key)) {
                     changes.add(new TableSet.Change(nameOf(table.binding), key, null));
@@ -118,11 +127,18 @@ final class WorkingCopy<S> {
                             + " bytes of rows. Store a shared value once, or divide it into several commands");
                 }
             }
+            if (table.indexes != null && changes.size() > first) {
+                table.indexes.checkChanges(table.storedIndexes(), changes.subList(first, changes.size()), rowDefaults());
+            }
         }
         byte[] root = scope.write(bindings.root(), state, "the state", BindingScope.MAX_ROW_BYTES);
         addIfChanged(changes, new TableSet.Change(TableSet.ROOT, "", root), bindings.root(), "the state");
         scope.requireNothingLost();
         return changes;
+    }
+
+    private Defaults rowDefaults() {
+        return Objects.requireNonNullElse(defaults, Defaults.NONE);
     }
 
     private void addIfChanged(List<TableSet.Change> changes, TableSet.Change row, Binding binding, String path) {
@@ -140,6 +156,9 @@ final class WorkingCopy<S> {
         final Table<?, ?> table;
         final RowMap stored;
 
+        @Nullable
+        IndexCache indexes;
+
         Attached(Binding.OfTable binding, @Nullable JsonNode signature) {
             this.binding = binding;
             this.table = (Table<?, ?>) requireNonNull(binding.in(state));
@@ -151,6 +170,20 @@ final class WorkingCopy<S> {
                         + ", but this release as a " + binding.keys.signature() + ". Use the release that wrote it");
             }
             table.rows.attach(stored, this, signature == null && stored.rows().isEmpty());
+        }
+
+        void attach(DeclaredIndexes declared) {
+            indexes = declared.cache();
+            for (int i = 0; i < declared.fields().size(); i++) {
+                int position = i;
+                TableIndex<?, ?, ?> index = (TableIndex<?, ?, ?>)
+                        requireNonNull(Bindings.valueOf(declared.fields().get(i), state));
+                index.attach(declared.cache().rules.get(i), () -> storedIndexes().get(position));
+            }
+        }
+
+        List<IndexTree> storedIndexes() {
+            return requireNonNull(indexes).treesOf(call.data, rowDefaults(), writes, () -> charge(0));
         }
 
         /** Returns whether these bytes differ from the stored row only because this release has written them. */

@@ -10,6 +10,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the bindings of declared types. It continues after a problem, to report all at once. Not thread-safe. */
@@ -30,25 +32,53 @@ public final class Bindings {
     /** Replaces the binding of a type that has a problem. */
     private static final Binding REFUSED = new Binding.OfChoice("value", Object.class);
 
-    /** The binding of a state, and those of its tables. */
-    public record OfState(Binding root, List<Binding.OfTable> tables) {}
+    /**
+     * The binding of a state, and those of its tables.
+     *
+     * @param indexes the fields that have an index. They are not stored
+     */
+    public record OfState(Binding root, List<Binding.OfTable> tables, List<Field> indexes) {}
 
     private final Function<AnnotatedElement, @Nullable String> storedNames;
     private final Class<?> tableClass;
+    private final Class<?> indexClass;
     private final Set<String> problems = new LinkedHashSet<>();
 
     /** Includes unfinished bindings, so that a type can contain itself. */
     private final Map<String, Binding> known = new HashMap<>();
 
     /** @param storedNames returns the name that replaces the one of a class or field, or null */
-    public Bindings(Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass) {
+    public Bindings(
+            Function<AnnotatedElement, @Nullable String> storedNames, Class<?> tableClass, Class<?> indexClass) {
         this.storedNames = storedNames;
         this.tableClass = tableClass;
+        this.indexClass = indexClass;
     }
 
     /** Returns the class of a value. That of an enum value with a body is its enum. */
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    /** Returns whether this is a simple value, or a record of such values. False can also mean that it is unknown. */
+    public static boolean isImmutable(Class<?> type) {
+        return isImmutable(type, new HashSet<>());
+    }
+
+    private static boolean isImmutable(Class<?> type, Set<Class<?>> visited) {
+        if (Scalar.of(type) != null || type.isEnum() || !visited.add(type)) {
+            return true;
+        } else if (type.isRecord()) {
+            return Stream.of(type.getRecordComponents()).allMatch(each -> isImmutable(each.getType(), visited));
+        }
+        return type.isInterface()
+                && type.isSealed()
+                && Stream.of(type.getPermittedSubclasses()).allMatch(each -> isImmutable(each, visited));
+    }
+
+    /** Returns the value of a field that a binding has opened. */
+    public static @Nullable Object valueOf(Field field, Object owner) {
+        return FieldsBinding.get(field, owner);
     }
 
     /** Returns the first type argument with which a class implements an interface. */
@@ -82,10 +112,15 @@ public final class Bindings {
         Object sample = initial.get();
         JavaType type = TYPES.constructType(sample.getClass());
         List<Binding.OfTable> tables = new ArrayList<>();
+        List<Field> indexes = new ArrayList<>();
         Binding root = at(type.getRawClass().getSimpleName(), () -> {
             FieldsBinding fields = newFields(type, initial);
             addFields(fields, type, (field, declared, path) -> {
-                if (!tableClass.isInstance(FieldsBinding.get(field, sample))) {
+                if (field.getType() == indexClass && !type.getRawClass().isRecord()) {
+                    requireIndexable(declared.containedTypeOrUnknown(0).getRawClass());
+                    indexes.add(field);
+                    return null;
+                } else if (!tableClass.isInstance(FieldsBinding.get(field, sample))) {
                     refuseGrowing(declared, path);
                     return declared(declared, path);
                 }
@@ -96,7 +131,15 @@ public final class Bindings {
             });
             return fields;
         });
-        return new OfState(root, List.copyOf(tables));
+        return new OfState(root, List.copyOf(tables), List.copyOf(indexes));
+    }
+
+    private void requireIndexable(Class<?> value) {
+        try {
+            TableKey _ = keyOf(value);
+        } catch (UnstorableException e) {
+            throw new UnstorableException("the values of an index need the type of a key, but " + e.getMessage(), e);
+        }
     }
 
     private void refuseGrowing(JavaType type, String path) {
@@ -133,6 +176,8 @@ public final class Bindings {
     }
 
     private interface FieldRule {
+        /** Returns null for a field that is not stored. */
+        @Nullable
         Binding of(Field field, JavaType declared, String path);
     }
 
@@ -215,6 +260,9 @@ public final class Bindings {
         } else if (raw == tableClass) {
             throw new UnstorableException(
                     "a Table must be a field of the state itself, with an initializer. Elsewhere, use another Map");
+        } else if (raw == indexClass) {
+            throw new UnstorableException("a TableIndex must be a field of the state itself, and the state must be a"
+                    + " class, not a record. Declare it there, after its table");
         } else if (container != null) {
             return new ContainerBinding(
                     raw,
@@ -288,8 +336,10 @@ public final class Bindings {
                         + " ordinary field, or keep it outside the state and update it with onChange");
             }
             JavaType declared = resolved(TYPES.resolveMemberType(field.getGenericType(), owner.getBindings()));
-            binding.add(
-                    nameOf(field), field, rule.of(ObjectFactory.opened(field, owner.getRawClass()), declared, path));
+            Binding content = rule.of(ObjectFactory.opened(field, owner.getRawClass()), declared, path);
+            if (content != null) {
+                binding.add(nameOf(field), field, content);
+            }
             return binding;
         });
     }

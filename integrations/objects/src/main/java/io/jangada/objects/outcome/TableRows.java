@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,7 @@ public final class TableRows {
 
     private SharedTree<byte[]> index = RowMap.EMPTY.rows();
     private @Nullable Source source;
+    private @Nullable Consumer<String> onChange;
 
     /**
      * Makes this table show stored rows.
@@ -81,6 +83,7 @@ public final class TableRows {
         }
         removed.clear();
         source = from;
+        onChange = null;
         index = stored.rows();
         touched.keySet().forEach(key -> index = index.with(key, NOT_ENCODED));
     }
@@ -89,6 +92,27 @@ public final class TableRows {
     public synchronized SharedTree<byte[]> index() {
         charge(0);
         return index;
+    }
+
+    /** Returns whether this table shows stored rows. */
+    public synchronized boolean isAttached() {
+        return source != null;
+    }
+
+    /** Returns whether a row exists. Unlike {@link #index}, it also works in an abandoned call. */
+    public synchronized boolean contains(String stored) {
+        return index.containsKey(stored);
+    }
+
+    /** Adds a listener that gets each key whose row was put, removed, decoded or freed. It runs under the lock. */
+    public synchronized void onChange(Consumer<String> listener) {
+        onChange = onChange == null ? listener : onChange.andThen(listener);
+    }
+
+    private void changed(String stored) {
+        if (onChange != null) {
+            onChange.accept(stored);
+        }
     }
 
     private void charge(long bytes) {
@@ -132,6 +156,7 @@ public final class TableRows {
         from.charge(cost);
         Object value = from.rowOf(stored, bytes);
         touched.put(stored, Map.entry(from.keyOf(stored), value));
+        changed(stored);
         QueryCall query = from.query();
         if (query != null) {
             query.freeAfterPage(cost, () -> releaseRow(stored));
@@ -143,10 +168,15 @@ public final class TableRows {
     private synchronized boolean releaseRow(String stored) {
         Map.Entry<Object, Object> row = touched.get(stored);
         byte[] bytes = index.get(stored);
-        if (row == null || bytes == null || bytes.length == NOT_ENCODED.length) {
+        if (row == null
+                || bytes == null
+                || bytes.length == NOT_ENCODED.length
+                || !requireNonNull(source).isUnchanged(stored, row.getValue(), bytes)) {
             return false;
         }
-        return requireNonNull(source).isUnchanged(stored, row.getValue(), bytes) && touched.remove(stored) != null;
+        touched.remove(stored);
+        changed(stored);
+        return true;
     }
 
     /** Starts a page of a scan. The returned action frees the unchanged rows that a query has read since. */
@@ -163,6 +193,7 @@ public final class TableRows {
         if (isNew) {
             index = index.with(stored, NOT_ENCODED);
         }
+        changed(stored);
         watcher.accept(isNew ? Access.ADD : Access.REPLACE, stored);
     }
 
@@ -176,6 +207,7 @@ public final class TableRows {
         }
         index = index.with(stored, null);
         touched.remove(stored);
+        changed(stored);
         watcher.accept(Access.REMOVE, stored);
         return true;
     }

@@ -3,6 +3,8 @@ package io.jangada.objects.schema;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.jangada.objects.index.IndexCache;
+import io.jangada.objects.index.IndexRule;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.Defaults;
@@ -10,6 +12,7 @@ import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -26,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
 public final class Release {
-    /** The bindings of all that is stored. */
-    public record Classes(Bindings.OfState state, Binding.OfChoice events, Binding.OfChoice commands) {}
+    /** The bindings of all that is stored, and the indexes of the tables. */
+    public record Classes(
+            Bindings.OfState state, Binding.OfChoice events, Binding.OfChoice commands, List<IndexCache> indexes) {}
 
     final Schema schema;
     final Classes classes;
+    final List<IndexCache> indexes;
     private final Map<String, List<Step>> migrations;
     private final Map<String, Description> descriptions = new TreeMap<>();
     private final Fit ofEmpty;
@@ -54,6 +59,7 @@ public final class Release {
             Set<String> varyingTables,
             Bindings bindings) {
         this.classes = classes;
+        this.indexes = classes.indexes;
         this.migrations = migrations;
         Description state = new Description(Layout.STATE, classes.state.root());
         List<Description> all = new ArrayList<>(List.of(state));
@@ -78,7 +84,13 @@ public final class Release {
         migrations.forEach((name, steps) ->
                 runs.put(name, new Schema.Run(steps.stream().map(Step::title).toList(), "")));
         this.schema = Schema.of(all.stream().map(each -> new Layout(each.json)).toList(), runs);
+        indexes.forEach(table -> table.rules.forEach(rule -> schema.known().add(checksumOf(table, rule))));
         this.ofEmpty = new Fit(schema.forData(Set.of(), Layout::withoutDefaults), false, this);
+    }
+
+    private static String checksumOf(IndexCache table, IndexRule rule) {
+        return Schema.checksumOf(((rule.isUnique() ? "unique " : "index ") + table.table.name + " " + rule.name())
+                .getBytes(StandardCharsets.UTF_8));
     }
 
     Defaults defaultsIn(Layout layout) {
@@ -156,12 +168,37 @@ public final class Release {
         return fit;
     }
 
-    /** Checks all values of a version, and returns its data after the pending migrations. */
+    /**
+     * Checks the indexes that are new for the data, and all indexes after pending migrations. An index that has been in
+     * use must not prevent a restart: a release without it can have added duplicates, which only commands can repair.
+     */
+    void checkIndexes(ObjectVersion version, Fit fit) {
+        if (!indexes.isEmpty() && !fit.pending.isEmpty()) {
+            TableSet _ = migrated(version);
+        } else {
+            checkIndexes(version.data(), fit, fit.hasSchema ? fit.stored.known() : Set.of());
+        }
+    }
+
+    private void checkIndexes(TableSet data, Fit fit, Set<String> known) {
+        try {
+            for (IndexCache table : indexes) {
+                table.advance(data, fit.ofState());
+                table.checkRows(data, fit.ofState(), rule -> !known.contains(checksumOf(table, rule)));
+            }
+        } catch (UnstorableException e) {
+            throw new UnstorableException(messageFor(List.of(e.getMessage())), e);
+        }
+    }
+
+    /** Checks all values and indexes of a version, and returns its data after the pending migrations. */
     public TableSet migrated(ObjectVersion version) {
         List<TableSet.Change> changes = new ArrayList<>();
         Fit fit = check(version, Long.MAX_VALUE, true, changes::add);
         changes.add(fit.after("").asChange());
-        return version.data().with(changes);
+        TableSet data = version.data().with(changes);
+        checkIndexes(data, forReading(data), Set.of());
+        return data;
     }
 
     /** Returns the schema for data without one. It has all defaults, because 0.7.0 can still add rows. */

@@ -22,8 +22,8 @@ import java.util.function.UnaryOperator;
  *
  * @param layouts by their {@linkplain Layout#key keys}. The data has a command only after it was scheduled
  * @param migrations by their names, in their order
- * @param known checksums of the layouts and of the lists of classes with which releases have run since the last
- *     migration. They distinguish a rollback from a removal
+ * @param known checksums of the layouts, the lists of classes and the indexes with which releases have run since the
+ *     last migration. They distinguish a rollback from a removal
  */
 record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<String> known) {
     /**

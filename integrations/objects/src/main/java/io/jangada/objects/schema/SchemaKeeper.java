@@ -88,6 +88,7 @@ public final class SchemaKeeper {
     private final Services services;
     private final Surroundings surroundings;
     private final long maxStateBytes;
+    private final IndexKeeper indexes;
     private final AtomicBoolean busy = new AtomicBoolean();
     private final AtomicBoolean offering = new AtomicBoolean();
 
@@ -133,6 +134,10 @@ public final class SchemaKeeper {
         this.services = services;
         this.surroundings = surroundings;
         this.maxStateBytes = maxStateBytes;
+        this.indexes = new IndexKeeper(machine, release, surroundings, () -> {
+            member.checked();
+            recheck();
+        });
         services.reportWith(() -> standing().name().getBytes(UTF_8));
     }
 
@@ -147,10 +152,12 @@ public final class SchemaKeeper {
         this.hasListeners = hasListeners;
         ObjectVersion version = machine.version();
         Fit fit = release.check(version, maxStateBytes, false, change -> {});
+        release.checkIndexes(version, fit);
         if (!fit.pending.isEmpty()) {
             LOG.info("This member serves after the migrations {}, which run when most members have them", fit.pending);
             tried = Schema.rowIn(version.data());
         }
+        indexes.start();
         phase = isCurrent ? Phase.CHECKED : Phase.CATCHING_UP;
         machine.onRestore(() -> {
             release.forgetCheck();
@@ -177,6 +184,7 @@ public final class SchemaKeeper {
                 && fit.isStored()
                 && phase == Phase.CHECKED
                 && problemOf(data) == null
+                && indexes.isBuilt()
                 && !StagedChanges.existIn(data);
     }
 
@@ -229,6 +237,7 @@ public final class SchemaKeeper {
         return fit != null
                 && (fit.isStored() || fit.equals(declined))
                 && (phase == Phase.CHECKED || !needsQuorum)
+                && indexes.isBuilt()
                 && problemOf(data) == null;
     }
 
@@ -324,7 +333,10 @@ public final class SchemaKeeper {
             return services.collectReports(SURVEY)
                     .thenComposeAsync(reports -> act(standingsOf(reports)), surroundings.threads());
         } else if (fit == null) {
-            return CompletableFuture.completedFuture(check(version));
+            return CompletableFuture.completedFuture(check(version, false));
+        } else if (!indexes.isBuilt()) {
+            indexes.wake();
+            return CompletableFuture.completedFuture(false);
         } else if (isReadable(data, true) && (current == null || fit.isStored())) {
             return CompletableFuture.completedFuture(true);
         } else if (current == null) {
@@ -339,7 +351,7 @@ public final class SchemaKeeper {
     }
 
     private boolean checkFirst(ObjectVersion version) {
-        if (!Arrays.equals(tried, Schema.rowIn(version.data())) && !check(version)) {
+        if (!Arrays.equals(tried, Schema.rowIn(version.data())) && !check(version, true)) {
             String problem = String.valueOf(problemOf(version.data()));
             // The start has missed the problem, because this member had not caught up.
             machine.failNow(node, new NodeFailedException(problem, new IllegalStateException(problem)));
@@ -349,9 +361,13 @@ public final class SchemaKeeper {
         return true;
     }
 
-    private boolean check(ObjectVersion version) {
+    private boolean check(ObjectVersion version, boolean isStart) {
         try {
-            Fit _ = release.check(version, maxStateBytes, false, change -> {});
+            Fit fit = release.check(version, maxStateBytes, false, change -> {});
+            if (isStart) {
+                release.checkIndexes(version, fit);
+            }
+            indexes.wake();
             member.checked();
             return true;
         } catch (UnstorableException e) {
