@@ -128,7 +128,8 @@ final class WorkingCopy<S> {
                 }
             }
             if (table.indexes != null && changes.size() > first) {
-                table.indexes.checkChanges(table.storedIndexes(), changes.subList(first, changes.size()), rowDefaults());
+                List<TableSet.Change> own = changes.subList(first, changes.size());
+                table.indexes.checkChanges(table.storedIndexes(), own, rowDefaults());
             }
         }
         byte[] root = scope.write(bindings.root(), state, "the state", BindingScope.MAX_ROW_BYTES);

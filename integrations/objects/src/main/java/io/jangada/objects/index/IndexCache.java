@@ -169,7 +169,7 @@ public final class IndexCache {
         }
     }
 
-    /** Fails if one of these indexes has a duplicate, or a row without a value. Takes time in proportion to the rows. */
+    /** Fails if one of these indexes has a duplicate, or a row without a value. Takes linear time. */
     public void checkRows(TableSet data, Defaults defaults, Predicate<IndexRule> selected) {
         List<IndexTree> trees = treesOf(data, defaults, false, () -> {});
         for (int i = 0; i < trees.size(); i++) {

@@ -88,6 +88,8 @@ public record IndexTree(SharedTree<String> keys, SharedTree<String> entries, Sha
         }
         SharedTree<String> others = previous == null ? keys : keys.with(previous, null);
         return new IndexTree(
-                entry == null ? others : others.with(entry, key), entries.with(key, entry), failures.with(key, failure));
+                entry == null ? others : others.with(entry, key),
+                entries.with(key, entry),
+                failures.with(key, failure));
     }
 }

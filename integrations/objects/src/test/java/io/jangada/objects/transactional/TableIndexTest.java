@@ -231,85 +231,79 @@ final class TableIndexTest {
             assertThat(shop.read(state -> keys(state.byEmail.range(null, null))).join())
                     .containsExactly(2L, 1L);
             assertThat(shop.read(state -> state.users.size()).join()).isEqualTo(4);
+            callsTheFunctionAFewTimesForEachImmutableRow(shop);
         }
     }
 
-    @Test
-    void callsTheFunctionAFewTimesForEachImmutableRow() throws IOException {
-        try (ObjectGroup group = new ObjectGroup(1)) {
-            Replicated<Shop> shop = group.start(0, indexed());
-            long before = CALLS.get();
-            assertThat(shop.execute(new Fill(2_000)).join()).isEqualTo(2_000);
-            for (int i = 0; i < 20; i++) {
-                shop.execute(new Fill(1)).join();
-                assertThat(shop.read(state -> state.byPlace.count(new Place("a", 7)))
-                                .join())
-                        .isOne();
-            }
-            assertThat(CALLS.get() - before).isLessThan(8 * 2_000);
-        }
-    }
-
-    @Test
-    void aNewIndexRefusesExistingDuplicates(@TempDir Path folder) throws IOException {
-        try (ObjectGroup group = new ObjectGroup(1)) {
-            Replicated<Plain> earlier = group.start(0, plain());
-            earlier.execute(new Put(1, "ana", "a")).join();
-            earlier.execute(new Put(2, "ana", "a")).join();
-            earlier.node().backup(folder.resolve("backup"));
-            assertThatThrownBy(() -> ObjectSchema.of(indexed()).assertOpens(folder.resolve("backup")))
-                    .isInstanceOf(AssertionError.class)
-                    .hasMessageContainingAll("Shop.byEmail", "rows 1 and 2");
-            assertThatThrownBy(() -> group.start(0, indexed())).hasMessageContainingAll("Shop.byEmail", "rows 1 and 2");
-
-            group.start(0, plain()).execute(new Put(2, "bo", "a")).join();
-            assertThat(group.start(0, indexed())
-                            .read(state -> keys(state.byCity.find("a")))
+    private static void callsTheFunctionAFewTimesForEachImmutableRow(Replicated<Shop> shop) {
+        long before = CALLS.get();
+        assertThat(shop.execute(new Fill(2_000)).join()).isEqualTo(2_000);
+        for (int i = 0; i < 20; i++) {
+            shop.execute(new Fill(1)).join();
+            assertThat(shop.read(state -> state.byPlace.count(new Place("a", 7)))
                             .join())
-                    .containsExactly(1L, 2L);
+                    .isOne();
         }
+        assertThat(CALLS.get() - before).isLessThan(8 * 2_000);
     }
 
     @Test
-    void commandsRepairTheRowsOfARollback() throws IOException {
+    void followsTheReleasesOfAGroup(@TempDir Path folder) throws IOException {
         try (ObjectGroup group = new ObjectGroup(1)) {
-            group.start(0, indexed()).execute(new Put(1, "ana", "a")).join();
-            Replicated<Plain> earlier = group.start(0, plain());
-            earlier.execute(new Put(2, "ana", "Atlantis")).join();
-            earlier.execute(new Put(3, "ana", "Atlantis")).join();
-
-            Replicated<Shop> shop = group.start(0, indexed());
-            assertThat(shop.read(state -> keys(state.byEmail.find("ana"))).join())
-                    .containsExactly(1L, 2L, 3L);
-            assertThat(failureOf(shop.read(state -> state.byEmail.get("ana")))).hasMessageContaining("rows 1 and 2");
-            assertThat(failureOf(shop.read(state -> state.byCity.count("a")))).hasMessageContaining("row 2");
-            assertThat(failureOf(shop.execute(new Put(4, "ana", "a")))).hasMessageContaining("unique");
-            Stream.of(new Put(2, "ana", "a"), new Put(2, "bo", "a"), new Put(3, "cy", "a"))
-                    .forEach(put -> shop.execute(put).join());
-            assertThat(shop.read(state -> state.byCity.count("a") + " " + keys(state.byEmail.find("ana")))
-                            .join())
-                    .isEqualTo("3 [1]");
+            aNewIndexRefusesExistingDuplicates(group, folder);
+            commandsRepairTheRowsOfARollback(group);
+            isBuiltAfterAMigration(group);
         }
     }
 
-    @Test
-    void isBuiltAfterAMigration() throws IOException {
-        try (ObjectGroup group = new ObjectGroup(1)) {
-            Replicated<Plain> earlier = group.start(0, plain());
-            earlier.execute(new Put(1, "ana", "a")).join();
-            earlier.execute(new Put(2, "Bo", "a")).join();
-            Replicated.Builder<Shop> merging =
-                    indexed().migration("merge", steps -> steps.convert("User.email", String.class, email -> "same"));
-            assertThatThrownBy(() -> group.start(0, merging)).hasMessageContaining("rows 1 and 2");
+    private static void aNewIndexRefusesExistingDuplicates(ObjectGroup group, Path folder) throws IOException {
+        Replicated<Plain> earlier = group.start(0, plain());
+        earlier.execute(new Put(1, "ana", "a")).join();
+        earlier.execute(new Put(2, "ana", "a")).join();
+        earlier.node().backup(folder.resolve("backup"));
+        assertThatThrownBy(() -> ObjectSchema.of(indexed()).assertOpens(folder.resolve("backup")))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("Shop.byEmail", "rows 1 and 2");
+        assertThatThrownBy(() -> group.start(0, indexed())).hasMessageContainingAll("Shop.byEmail", "rows 1 and 2");
 
-            Replicated<Shop> shop = group.start(
-                    0,
-                    indexed()
-                            .migration("mark", steps -> steps.convert("User.email", String.class, old -> old + "@")));
-            assertThat(shop.read(state -> keys(state.byEmail.find("Bo@"))).join())
-                    .containsExactly(2L);
-            assertThat(failureOf(shop.execute(new Put(3, "ana@", "a")))).hasMessageContaining("rows 1 and 3");
-        }
+        group.start(0, plain()).execute(new Put(2, "bo", "a")).join();
+        assertThat(group.start(0, indexed())
+                        .read(state -> keys(state.byCity.find("a")))
+                        .join())
+                .containsExactly(1L, 2L);
+    }
+
+    private static void commandsRepairTheRowsOfARollback(ObjectGroup group) throws IOException {
+        group.<Shop>member(0).execute(new Put(1, "ana", "a")).join();
+        Replicated<Plain> earlier = group.start(0, plain());
+        earlier.execute(new Put(2, "ana", "Atlantis")).join();
+        earlier.execute(new Put(3, "ana", "Atlantis")).join();
+
+        Replicated<Shop> shop = group.start(0, indexed());
+        assertThat(shop.read(state -> keys(state.byEmail.find("ana"))).join())
+                .containsExactly(1L, 2L, 3L);
+        assertThat(failureOf(shop.read(state -> state.byEmail.get("ana")))).hasMessageContaining("rows 1 and 2");
+        assertThat(failureOf(shop.read(state -> state.byCity.count("a")))).hasMessageContaining("row 2");
+        assertThat(failureOf(shop.execute(new Put(4, "ana", "a")))).hasMessageContaining("unique");
+        Stream.of(new Put(2, "ana", "a"), new Put(2, "bo", "a"), new Put(3, "cy", "a"))
+                .forEach(put -> shop.execute(put).join());
+        assertThat(shop.read(state -> state.byCity.count("a") + " " + keys(state.byEmail.find("ana")))
+                        .join())
+                .isEqualTo("3 [1]");
+    }
+
+    private static void isBuiltAfterAMigration(ObjectGroup group) throws IOException {
+        Replicated.Builder<Shop> merging =
+                indexed().migration("merge", steps -> steps.convert("User.email", String.class, email -> "same"));
+        assertThatThrownBy(() -> group.start(0, merging)).hasMessageContaining("rows 1 and 2");
+
+        Replicated<Shop> shop = group.start(
+                0,
+                indexed()
+                        .migration("mark", steps -> steps.convert("User.email", String.class, old -> old + "@")));
+        assertThat(shop.read(state -> keys(state.byEmail.find("bo@"))).join())
+                .containsExactly(2L);
+        assertThat(failureOf(shop.execute(new Put(4, "ana@", "a")))).hasMessageContaining("rows 1 and 4");
     }
 
     @Test
