@@ -7,6 +7,7 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.internal.MemberLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.SessionFormat;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.outcome.HandedRequest.Kind;
 import io.jangada.objects.outcome.HandedRequest.Name;
@@ -17,7 +18,6 @@ import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -179,12 +179,18 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     private void receive(NodeId sender, byte[] bytes) {
         HandedRequest message =
                 HandedRequest.decode(sender, bytes, surroundings.clock().nanoTime());
-        NodeStatus status = node.status();
         if (message != null && !message.isForLeader()) {
             queueReply(message);
-        } else if (message != null && status.raft().leads() && status.raft().term() == message.ticket.term()) {
+        } else if (message != null && leadsOrHasLed(message.ticket.term())) {
             queueOf(message.ticket.term()).receive(message);
         }
+    }
+
+    /** Without the queue of its term, a request gets no reply, because another copy may have run. */
+    private boolean leadsOrHasLed(long term) {
+        HandedQueue current = queue;
+        RaftStatus status = node.status().raft();
+        return (current != null && current.term == term) || (status.leads() && status.term() == term);
     }
 
     private void reply(HandedRequest message) {
@@ -288,7 +294,7 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     private void statusChanged(NodeStatus status) {
         HandedQueue current = queue;
         if (current != null && current.term < status.raft().term()) {
-            current.takeAll(new ArrayDeque<>()).forEach(current::decline);
+            current.close();
         }
         fail(attempt -> isOrphan(attempt, status), "Its leader has stopped");
     }

@@ -21,6 +21,7 @@ public final class HandedQueue {
     private final Map<HandedRequest.Origin, Long> lastTickets = new HashMap<>();
     private Deque<HandedRequest> waiting = new ArrayDeque<>();
     private long bytes;
+    private boolean isClosed;
     private volatile Runnable wake = () -> {};
 
     /** @param replies sends a message to the origin of a request. It must not run the code of a session */
@@ -50,21 +51,34 @@ public final class HandedQueue {
     }
 
     void add(HandedRequest request) {
+        boolean declines;
         boolean fits;
         boolean isFirst;
         synchronized (this) {
+            declines = isClosed;
             fits = bytes < MAX_BYTES;
             isFirst = bytes == 0;
-            if (fits) {
+            if (fits && !declines) {
                 waiting.add(request);
                 bytes += request.cost();
             }
         }
-        if (isFirst) {
+        if (declines) {
+            decline(request);
+        } else if (isFirst) {
             wake.run();
         } else if (!fits && request.kind != Kind.QUERY) {
             replies.accept(request.as(Kind.OVERLOADED));
         }
+    }
+
+    /** Declines the waiting requests and all later ones, so that the next leader need not announce them. */
+    void close() {
+        wake = () -> {};
+        synchronized (this) {
+            isClosed = true;
+        }
+        takeAll(new ArrayDeque<>()).forEach(this::decline);
     }
 
     /** Returns all requests, in exchange for an empty queue. */

@@ -143,10 +143,14 @@ final class HandedWork {
         ahead.clear();
     }
 
-    /** Declines all requests that have not run, because this leadership has ended. */
-    void declineAll() {
+    /** Declines the waiting requests, because the leader cannot commit their outcomes. */
+    void declineAll(boolean exceptNext) {
+        HandedRequest kept = exceptNext ? waiting.poll() : null;
         waiting.forEach(queue::decline);
         waiting.clear();
         queue.takeAll(new ArrayDeque<>()).forEach(queue::decline);
+        if (kept != null) {
+            waiting.add(kept);
+        }
     }
 }

@@ -132,11 +132,14 @@ public final class TransactionRunner {
     }
 
     private synchronized void stop() {
-        queue.onArrival(() -> {});
-        if (running == null) {
-            handed.declineAll();
-        }
+        recovering = true;
+        queue.close();
+        declineWaiting();
+    }
+
+    private void declineWaiting() {
         discardBatch();
+        handed.declineAll(running != null && isHanded(running.work));
     }
 
     private void discardBatch() {
@@ -146,7 +149,9 @@ public final class TransactionRunner {
 
     /** Looks for work, in another thread. */
     public synchronized void wake() {
-        if (!working && !recovering && leadership.isActive()) {
+        if (recovering) {
+            declineWaiting();
+        } else if (!working && leadership.isActive()) {
             working = true;
             surroundings.threads().execute(this::work);
         }
@@ -251,7 +256,9 @@ public final class TransactionRunner {
 
     private void announce(PendingWork work, ObjectVersion committed) {
         flush();
-        if (isHanded(work)) {
+        if (recovering) {
+            return;
+        } else if (isHanded(work)) {
             change(handed.announce(data, roomBytes()));
         } else {
             inherited.announce(work, committed, data);
@@ -300,17 +307,15 @@ public final class TransactionRunner {
             effect = completed(work, CommandEffect.rejected(reason).harming(Harm.MAY_STALL));
         }
         long maxBytes = Math.min(roomBytes, MAX_BATCH_BYTES);
+        HandedRequest request = isHanded(work) ? handed.take() : null;
         if (batch.bytes() + bytes > maxBytes) {
             flush();
-        }
-        if (recovering) {
-            return;
         }
         data = data.with(effect.changes);
         lastRequest = Math.max(lastRequest, work.number);
         limit.uncommittedEventBytes += effect.eventBytes();
-        if (isHanded(work)) {
-            batch.add(handed.take(), effect);
+        if (request != null) {
+            batch.add(request, effect);
         } else {
             batch.add(work.number, effect);
         }
@@ -368,11 +373,10 @@ public final class TransactionRunner {
                 sent.handed.forEach(queue::decline);
             }
         }
-        if (!recovering) {
-            wake();
-        } else if (inFlight == 0 && leadership.isActive()) {
+        if (recovering && inFlight == 0 && leadership.isActive()) {
             surroundings.clock().after(RETRY_NANOS, this::recover);
         }
+        wake();
     }
 
     private synchronized void recover() {
