@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
 public final class Replicated<S> implements AutoCloseable {
     private final RunningObject<S> running;
     private final ObjectMember<S> member;
+    private final Duration keyLifetime;
 
     /**
      * An event that the listener has not accepted yet.
@@ -65,8 +67,9 @@ public final class Replicated<S> implements AutoCloseable {
      */
     public record PendingEvent(long id, String type, String json) {}
 
-    private Replicated(RunningObject<S> running) {
+    private Replicated(RunningObject<S> running, Duration keyLifetime) {
         this.running = running;
+        this.keyLifetime = keyLifetime;
         this.member = running.member;
     }
 
@@ -87,6 +90,17 @@ public final class Replicated<S> implements AutoCloseable {
      */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
         return member.execute(requireNonNull(command, "command"), running::complete);
+    }
+
+    /**
+     * Applies a command at most once for an idempotency key, from any member or client. For the
+     * {@linkplain Builder#keyLifetime lifetime of the key}, a repeated call returns the first result, and a call with
+     * another command is rejected. A command that fails does not use up its key.
+     *
+     * @param key 1 to 256 characters. All commands and callers share one set of keys
+     */
+    public <R extends @Nullable Object> CompletableFuture<R> execute(String key, Command<? super S, R> command) {
+        return KeyedRequest.of(key, keyLifetime).execute(member, requireNonNull(command, "command"), running::complete);
     }
 
     /** Returns a copy of the result of a query. It includes every command that had completed before, on any member. */
@@ -115,6 +129,29 @@ public final class Replicated<S> implements AutoCloseable {
     /** Removes an undelivered event on all members, and returns whether it existed. */
     public CompletableFuture<Boolean> dropEvent(long id) {
         return member.dropEvent(id, running::complete);
+    }
+
+    /** Returns up to {@code limit} scheduled commands and jobs, in the order in which they are due. */
+    public CompletableFuture<List<ScheduledCommand>> scheduled(int limit) {
+        return ScheduleCalls.list(member, limit, running::complete);
+    }
+
+    /** Returns the scheduled command or job with this name. It is absent after its end. */
+    public CompletableFuture<Optional<ScheduledCommand>> scheduled(String name) {
+        return ScheduleCalls.find(member, name, running::complete);
+    }
+
+    /**
+     * Makes a scheduled command or job due at once, and returns whether it exists. The future does not wait for its
+     * run. A repeating command keeps its later times.
+     */
+    public CompletableFuture<Boolean> runScheduled(String name) {
+        return ScheduleCalls.send(member, ScheduleCalls.RUN, name, running::complete);
+    }
+
+    /** Removes a scheduled command or job, and returns whether it existed. */
+    public CompletableFuture<Boolean> cancelScheduled(String name) {
+        return ScheduleCalls.send(member, ScheduleCalls.CANCEL, name, running::complete);
     }
 
     /** Stops this member, as {@link RaftNode#close} does. It first waits up to 3 seconds for the listener. */
@@ -148,12 +185,13 @@ public final class Replicated<S> implements AutoCloseable {
         private final List<Function<ObjectModel<S>, Consumer<ChangeFeed.Difference>>> changes = new ArrayList<>();
         private TransactionRunner.Bounds bounds = TransactionRunner.Bounds.DEFAULT;
         private @Nullable String clientAddress;
+        Duration keyLifetime = KeyedRequest.DEFAULT_LIFETIME;
 
         private Builder(Supplier<? extends S> initialState) {
             this.initialState = initialState;
         }
 
-        /** Registers classes of {@link Command}. */
+        /** Registers classes of {@link Command} and {@link RowJob}. */
         public Builder<S> commands(Class<?>... classes) {
             commands.addAll(List.of(classes));
             return this;
@@ -218,6 +256,17 @@ public final class Replicated<S> implements AutoCloseable {
         /** Sets the time after which the leader rejects a running command: 5 s by default. */
         public Builder<S> commandTimeLimit(Duration limit) {
             bounds = new TransactionRunner.Bounds(limit, bounds.stateBytes());
+            return this;
+        }
+
+        /**
+         * Sets how long the idempotency keys that this member sends stay valid: 24 hours by default.
+         *
+         * @param lifetime whole milliseconds, from one millisecond to 100 years
+         */
+        public Builder<S> keyLifetime(Duration lifetime) {
+            long _ = KeyedRequest.millisOf(lifetime);
+            keyLifetime = lifetime;
             return this;
         }
 
@@ -330,7 +379,7 @@ public final class Replicated<S> implements AutoCloseable {
         public Replicated<S> start() throws IOException {
             RunningObject<S> running = startMember();
             running.start(clientAddress, serverSettings);
-            return new Replicated<>(running);
+            return new Replicated<>(running, keyLifetime);
         }
 
         /**

@@ -12,6 +12,7 @@ import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +60,24 @@ public final class ReplicatedClient<S> implements AutoCloseable {
         return new ReplicatedClient<>(builder.start());
     }
 
-    /** Applies a command exactly once, as {@link Replicated#execute} does. */
+    /** Applies a command exactly once, as {@link Replicated#execute(Command)} does. */
     public <R extends @Nullable Object> CompletableFuture<R> execute(Command<? super S, R> command) {
         return call(true, requireNonNull(command, "command"), json -> remote.propose(RequestCodec.remoteCommand(json)));
+    }
+
+    /** Applies a command as {@link Replicated#execute(String, Command)} does. The key is valid for 24 hours. */
+    public <R extends @Nullable Object> CompletableFuture<R> execute(String key, Command<? super S, R> command) {
+        return execute(key, KeyedRequest.DEFAULT_LIFETIME, command);
+    }
+
+    /** Applies a command with an idempotency key that is valid for this time. */
+    public <R extends @Nullable Object> CompletableFuture<R> execute(
+            String key, Duration keyLifetime, Command<? super S, R> command) {
+        KeyedRequest keyed = KeyedRequest.of(key, keyLifetime);
+        return call(
+                true,
+                requireNonNull(command, "command"),
+                json -> remote.propose(RequestCodec.remoteCommand(keyed.addTo(json))));
     }
 
     /** Runs a registered query. The result includes every command that had completed before. */

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
 public final class SimulatedReplica<S> {
     private final ObjectMember<S> member;
     private final Executor callbacks;
+    private final Duration keyLifetime;
 
     private record Services(LocalNode<?> node, FolderBackups backups) implements SchemaKeeper.Services {
         @Override
@@ -60,6 +62,7 @@ public final class SimulatedReplica<S> {
         LocalNode<SessionReply<byte[]>> node = (LocalNode<SessionReply<byte[]>>) startNode.apply(machine);
         member = new ObjectMember<>(node, machine, builder.setup(), surroundings, new Services(node, backups));
         callbacks = surroundings.threads();
+        keyLifetime = builder.keyLifetime;
     }
 
     /** Compares the classes with the data, as {@link Replicated.Builder#start} does. */
@@ -73,6 +76,26 @@ public final class SimulatedReplica<S> {
 
     public <R> CompletableFuture<R> execute(Command<? super S, R> command) {
         return member.execute(command, callbacks);
+    }
+
+    public <R> CompletableFuture<R> execute(String key, Command<? super S, R> command) {
+        return KeyedRequest.of(key, keyLifetime).execute(member, command, callbacks);
+    }
+
+    public CompletableFuture<List<ScheduledCommand>> scheduled(int limit) {
+        return ScheduleCalls.list(member, limit, callbacks);
+    }
+
+    public CompletableFuture<Optional<ScheduledCommand>> scheduled(String name) {
+        return ScheduleCalls.find(member, name, callbacks);
+    }
+
+    public CompletableFuture<Boolean> runScheduled(String name) {
+        return ScheduleCalls.send(member, ScheduleCalls.RUN, name, callbacks);
+    }
+
+    public CompletableFuture<Boolean> cancelScheduled(String name) {
+        return ScheduleCalls.send(member, ScheduleCalls.CANCEL, name, callbacks);
     }
 
     public <R> CompletableFuture<R> read(ReadLevel level, Query<? super S, R> query) {

@@ -78,6 +78,14 @@ public final class CommandEffect {
         return RequestCodec.textOf(reply);
     }
 
+    /** Returns the reason for a failure. For an exception, it has the class, the message and the location. */
+    String error() {
+        String[] lines = text().split("\n", 3);
+        return kind() != RequestCodec.Reply.FAILED || lines.length < 3
+                ? text()
+                : lines[0] + " at " + lines[1].split(",", 2)[0] + ": " + lines[2];
+    }
+
     /** Returns an upper limit for its bytes in an outcome. */
     long size() {
         long size = Long.BYTES + Integer.BYTES + (long) reply.length;

@@ -360,7 +360,7 @@ final class TransactionTest {
         until(() -> bank.read(new Names()).join().contains("last"));
         bank.execute(script((state, context) -> assertThat(List.of("a", "b", "c", "d", "e"))
                         .filteredOn(context::cancel)
-                        .containsExactly("c")))
+                        .containsExactly("c", "e")))
                 .join();
         assertThat(bank.read(new Names()).join()).containsExactly("last", "past");
         assertThat(count(bank)).isEqualTo(2);
