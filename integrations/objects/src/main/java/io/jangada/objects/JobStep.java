@@ -117,7 +117,9 @@ final class JobStep<S, K, V> {
                     .put(LAST, last)
                     .put(TABLE, table.name)
                     .put(MIGRATED, MigrationHistory.stepsIn(data).size());
-            run.put(name, run.now().toEpochMilli(), json, next);
+            // The job pauses for as long as it has run. A leader without a pause would delay the replies to others.
+            long pauseMillis = Math.ceilDiv(2 * (nanoTime.getAsLong() - startNanos), 1_000_000);
+            run.put(name, run.now().toEpochMilli() + pauseMillis, json, next);
         }
         return run.effect(reply, changes);
     }

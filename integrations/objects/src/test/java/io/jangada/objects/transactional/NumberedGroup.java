@@ -18,7 +18,7 @@ final class NumberedGroup extends RealRig {
     private final Map<Integer, Replicated<?>> members = new TreeMap<>();
 
     NumberedGroup(int size) {
-        super(size == 1 ? new LocalNetwork() : null);
+        super(new LocalNetwork());
         this.size = size;
     }
 

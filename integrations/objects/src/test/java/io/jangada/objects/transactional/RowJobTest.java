@@ -23,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 final class RowJobTest {
+    private static final String LARGEST = "x".repeat((1 << 20) - 100);
+
     static final class Account {
         int charges;
         String text = "";
@@ -76,12 +78,14 @@ final class RowJobTest {
         /** Adds a row beyond the end, and removes the next one. */
         MOVE,
         DOWN_TO_TEN,
+        /** Makes a few consecutive rows too large for one transaction. */
+        GROW,
         NO_TABLE;
 
         @Override
         public Map<Integer, Account> rows(Bank bank) {
             return switch (this) {
-                case MOVE -> bank.accounts;
+                case MOVE, GROW -> bank.accounts;
                 case DOWN_TO_TEN -> bank.accounts.headMap(50, false).descendingMap();
                 case NO_TABLE -> new HashMap<>();
             };
@@ -93,6 +97,8 @@ final class RowJobTest {
             if (this == MOVE) {
                 bank.accounts.put(bank.accounts.lastKey() + 1, new Account());
                 bank.accounts.remove(id + 1);
+            } else if (this == GROW) {
+                account.text = id >= 7 && id < 12 ? LARGEST : account.text;
             } else if (id == 10) {
                 context.cancel("Odd");
             }
@@ -198,7 +204,7 @@ final class RowJobTest {
         Replicated<Bank> bank = one.start(0, builder());
         bank.execute(new Open(0, 20, 0)).join();
         for (int id = 20; id < 24; id++) {
-            bank.execute(new Open(id, id + 1, (1 << 20) - 100)).join();
+            bank.execute(new Open(id, id + 1, LARGEST.length())).join();
         }
 
         bank.execute(new Charge()).join();
@@ -206,6 +212,10 @@ final class RowJobTest {
         until(() -> bank.scheduled(1).join().stream().allMatch(job -> job.failures() > 0));
         assertThat(bank.scheduled(1).join()).isEmpty();
         assertThat(chargesAtTheEnd(bank)).isEqualTo(Map.of(1, 24L));
+
+        bank.execute(Odd.GROW).join();
+        until(() -> !bank.runScheduled("Odd").join());
+        assertThat(chargesAtTheEnd(bank)).isEqualTo(Map.of(2, 24L));
     }
 
     @Test
