@@ -33,6 +33,7 @@
     <module>integrations/remote</module>
     <module>integrations/admin</module>
     <module>integrations/rocksdb</module>
+    <module>integrations/scheduled-backups</module>
     <module>integrations/coordination</module>
     <module>integrations/objects</module>
     <module>integrations/spring-boot-starter</module>

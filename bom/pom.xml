@@ -98,6 +98,11 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
+        <artifactId>jangada-scheduled-backups</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
         <artifactId>jangada-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -42,6 +42,10 @@
       <artifactId>jangada-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-scheduled-backups</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
       <version>${sqlite.version}</version>

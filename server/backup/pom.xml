@@ -23,9 +23,9 @@
 
   <dependencies>
     <dependency>
-      <!-- For the certificate authorities of S3. -->
+      <!-- For the object store. Its dependencies on the SDK of AWS are optional, so they follow below. -->
       <groupId>io.jangada</groupId>
-      <artifactId>jangada-transport</artifactId>
+      <artifactId>jangada-scheduled-backups</artifactId>
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>

@@ -54,6 +54,10 @@
       <artifactId>jangada-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-scheduled-backups</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only its class files are checked. Spring stays off the class path of the servers that tests start. -->
       <groupId>io.jangada</groupId>
       <artifactId>jangada-spring-boot-starter</artifactId>

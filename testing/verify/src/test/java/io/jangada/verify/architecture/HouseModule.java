@@ -22,6 +22,9 @@ enum HouseModule {
     REMOTE("io.jangada.remote"),
     ADMIN("io.jangada.admin"),
     ROCKSDB("io.jangada.rocksdb"),
+    /** This package and the next are one artifact. */
+    SCHEDULED_BACKUPS("io.jangada.backup.scheduled"),
+    OBJECT_STORE("io.jangada.backup.store"),
     COORDINATION("io.jangada.coordination"),
     OBJECTS("io.jangada.objects"),
     SPRING("io.jangada.spring"),
@@ -56,7 +59,9 @@ enum HouseModule {
             case API -> EnumSet.of(CORE);
             case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER -> EnumSet.of(CORE, API);
             case KV -> EnumSet.of(CORE, API, STORAGE);
-            case BACKUP -> EnumSet.of(CORE, API, STORAGE, TRANSPORT, KV);
+            case OBJECT_STORE -> EnumSet.of(CORE, API, STORAGE, TRANSPORT);
+            case SCHEDULED_BACKUPS -> EnumSet.of(CORE, API, STORAGE, OBJECT_STORE);
+            case BACKUP -> EnumSet.of(CORE, API, STORAGE, OBJECT_STORE, KV);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
@@ -77,13 +82,51 @@ enum HouseModule {
                         COORDINATION,
                         OBJECTS);
             case EXAMPLES ->
-                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB, OBJECTS);
+                EnumSet.of(
+                        CORE,
+                        API,
+                        NODE,
+                        STORAGE,
+                        TRANSPORT,
+                        SESSION,
+                        BUNDLE,
+                        REMOTE,
+                        ADMIN,
+                        ROCKSDB,
+                        SCHEDULED_BACKUPS,
+                        OBJECTS);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case SERVER ->
-                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, BACKUP, ETCD);
+                EnumSet.of(
+                        CORE,
+                        API,
+                        NODE,
+                        STORAGE,
+                        TRANSPORT,
+                        SESSION,
+                        BUNDLE,
+                        MICROMETER,
+                        OBJECT_STORE,
+                        KV,
+                        BACKUP,
+                        ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
             case CLI ->
-                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, BACKUP, ETCD, SERVER, ADMIN);
+                EnumSet.of(
+                        CORE,
+                        API,
+                        NODE,
+                        STORAGE,
+                        TRANSPORT,
+                        SESSION,
+                        BUNDLE,
+                        OBJECT_STORE,
+                        KV,
+                        BACKUP,
+                        ETCD,
+                        SERVER,
+                        ADMIN,
+                        OBJECTS);
             case LABS -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, TESTKIT, SERVER, CLI);
         };
     }

@@ -51,6 +51,7 @@ final class ModuleDescriptorTest {
             requires("io.jangada.remote", "api", "transport", "session"),
             Map.entry("io.jangada.admin", Set.of("io.jangada")),
             requires("io.jangada.rocksdb", "api", "storage", "session"),
+            requires("io.jangada.backup.scheduled", "api", "storage", "transport"),
             Map.entry("io.jangada.coordination", Set.of("io.jangada", "io.jangada.remote")),
             Map.entry(
                     "io.jangada.spring",
@@ -67,7 +68,7 @@ final class ModuleDescriptorTest {
                             "io.jangada.transport",
                             "io.jangada.session")),
             requires("io.jangada.kv", "api", "storage"),
-            requires("io.jangada.backup", "kv", "storage", "transport"),
+            requires("io.jangada.backup", "kv", "storage", "backup.scheduled"),
             requires("io.jangada.etcd"),
             Map.entry(
                     "io.jangada.server",
@@ -118,6 +119,7 @@ final class ModuleDescriptorTest {
                 "io.jangada.node",
                 "io.jangada.admin",
                 "io.jangada.rocksdb",
+                "io.jangada.backup.scheduled",
                 "io.jangada.coordination",
                 "io.jangada.objects")) {
             assertThat(exports(name)).containsExactly(name);

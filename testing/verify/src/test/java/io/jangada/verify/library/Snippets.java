@@ -33,7 +33,8 @@ final class Snippets {
     /** The sources of the packages whose types a block uses without an import. */
     private static final Pattern OUR_SOURCE = Pattern.compile(".*/src/main/java/(io/jangada(/(admin|api|api/error"
             + "|coordination|core/config|core/model|embedded|embedded/junit|micrometer|node|objects|remote|rocksdb"
-            + "|session|storage|testkit/cluster|testkit/conformance|testkit/machine|transport))?/\\w+)\\.java");
+            + "|backup/scheduled|session|storage|testkit/cluster|testkit/conformance|testkit/machine"
+            + "|transport))?/\\w+)\\.java");
 
     private static final String OTHER_IMPORTS = Stream.of(
                     "io.jangada.examples",

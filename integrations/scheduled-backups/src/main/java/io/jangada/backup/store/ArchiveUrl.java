@@ -64,7 +64,17 @@ public final class ArchiveUrl {
 
     /** Returns the store, without contacting it. */
     public ObjectStore open(DiskRoom room) throws IOException {
-        return folder == null ? S3Store.open(bucket, prefix) : new FolderStore(folder, room);
+        if (folder != null) {
+            return new FolderStore(folder, room);
+        }
+        try {
+            return S3Store.open(bucket, prefix);
+        } catch (NoClassDefFoundError e) {
+            throw new ArchiveException(
+                    "cannot use " + this + ": the SDK of AWS is missing. Add the dependencies"
+                            + " software.amazon.awssdk:s3 and software.amazon.awssdk:url-connection-client",
+                    e);
+        }
     }
 
     @Override
