@@ -12,6 +12,7 @@ module io.jangada.api {
             io.jangada,
             io.jangada.admin,
             io.jangada.backup,
+            io.jangada.backup.scheduled,
             io.jangada.kv,
             io.jangada.node,
             io.jangada.objects,

@@ -9,6 +9,7 @@ module io.jangada.storage {
     exports io.jangada.storage.device to
             io.jangada,
             io.jangada.backup,
+            io.jangada.backup.scheduled,
             io.jangada.kv,
             io.jangada.rocksdb,
             io.jangada.server,

@@ -24,7 +24,7 @@ module io.jangada.transport {
             io.jangada.remote;
     exports io.jangada.transport.tls to
             io.jangada.admin,
-            io.jangada.backup,
+            io.jangada.backup.scheduled,
             io.jangada.remote,
             io.jangada.server;
     exports io.jangada.transport.wire to

@@ -54,11 +54,6 @@ final class CommandRun<S> implements CommandContext {
         return model.equals(RUNNING.get());
     }
 
-    static <S> CommandEffect run(
-            ObjectModel<S> model, byte[] request, UserCall call, long nowMillis, Supplier<Random> random) {
-        return run(model, request, call, nowMillis, random, System::nanoTime);
-    }
-
     /**
      * Runs a request. Any failure leaves only a reply.
      *

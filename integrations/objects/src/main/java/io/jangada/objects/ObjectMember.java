@@ -252,7 +252,7 @@ final class ObjectMember<S> {
     private final class Parts implements TransactionRunner.Program, SchemaKeeper.Member {
         @Override
         public CommandEffect run(byte[] request, UserCall call, long nowMillis) {
-            return CommandRun.run(setup.model, request, call, nowMillis, surroundings.random());
+            return CommandRun.run(setup.model, request, call, nowMillis, surroundings.random(), surroundings.clock()::nanoTime);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.KeyRows;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.StagedChanges;
@@ -221,6 +222,7 @@ final class Rewrite {
         }
         parts.add(ofEvents(version.events()));
         parts.add(ofEvents(version.aside()));
+        parts.add(changesOf(data.table(KeyRows.BY_KEY), KeyRows::withoutReply));
         RowMap timers = data.table(TimerRows.BY_NAME);
         parts.add(changesOf(timers, this::ofTimer));
         parts.add(changesOf(

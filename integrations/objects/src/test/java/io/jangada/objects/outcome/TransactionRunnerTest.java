@@ -169,7 +169,7 @@ final class TransactionRunnerTest {
     }
 
     @Test
-    void aTimerIsRemovedAfterAnExceptionButNotAfterAWrappedError() {
+    void aTimerStaysAfterAnExceptionAndAfterAWrappedError() {
         TableSet data = TableSet.EMPTY.with(TimerRows.schedule(TableSet.EMPTY, "timer", 0, 0, "2Ct".getBytes(UTF_8)));
         PendingWork timer = requireNonNull(PendingWork.firstTimer(data));
         byte[] reply = RequestCodec.Reply.FAILED.withText("");
@@ -177,7 +177,7 @@ final class TransactionRunnerTest {
         assertThat(List.of(new TimeoutException(), new OutOfMemoryError()))
                 .map(cause -> CommandEffect.thrown(reply, new IllegalStateException(cause)))
                 .map(effect -> PendingWork.firstTimer(data.with(timer.completed(effect, data, 0).changes)) != null)
-                .containsExactly(false, true);
+                .containsExactly(true, true);
     }
 
     @Test
