@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.NodeProgram;
 import io.jangada.cli.load.ClosedLoop;
@@ -15,73 +16,65 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.zip.CRC32C;
+import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * A node with a replicated object, which does the work of a {@link ServingNode}. If the object has rows, each command
- * also changes one.
- */
+/** A member of a replicated bank. It uses only calls of the last release, so that it can measure that one too. */
 final class ObjectNode implements BenchedNode {
     private static final int ROWS_PER_COMMAND = 1_000;
-    /** A prime, so that consecutive commands change distant rows and reach all of them. */
-    private static final long STRIDE = 7_368_787;
 
-    static final class Tally {
-        final Map<Long, Row> rows;
-        long count;
-        long checksum;
-
-        Tally(Map<Long, Row> rows) {
-            this.rows = rows;
-        }
+    static final class Bank {
+        final Map<Long, Account> accounts = new Table<>();
+        final Map<Long, String> documents = new Table<>();
     }
 
-    record Row(long changes, String text) {}
+    static final class Account {
+        long cents;
+    }
 
-    static final class Count implements Command<Tally, Boolean> {
-        private final byte[] payload;
-
-        Count(byte[] payload) {
-            this.payload = payload;
+    record Transfer(long from, long to, long cents) implements Command<Bank, Long> {
+        static Transfer among(long rows) {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            return new Transfer(random.nextLong(rows), random.nextLong(rows), random.nextLong(1, 10_000));
         }
 
         @Override
-        public Boolean applyTo(Tally tally, CommandContext context) {
-            CRC32C crc = new CRC32C();
-            crc.update(payload);
-            tally.checksum = 31 * tally.checksum + crc.getValue();
-            tally.count++;
-            if (!tally.rows.isEmpty()) {
-                long key = Math.floorMod(tally.count * STRIDE, tally.rows.size());
-                Row row = Objects.requireNonNull(tally.rows.get(key));
-                tally.rows.put(key, new Row(row.changes + 1, row.text));
-            }
-            return true;
+        public Long applyTo(Bank bank, CommandContext context) {
+            Objects.requireNonNull(bank.accounts.get(from)).cents -= cents;
+            return Objects.requireNonNull(bank.accounts.get(to)).cents += cents;
         }
     }
 
-    /** Adds the rows with the keys from {@code first} up to {@code end}, each with a string of this length. */
-    record Fill(long first, long end, int characters) implements Command<Tally, Boolean> {
+    /** Adds the accounts from {@code first} up to {@code end}, each with a document of this length unless it is 0. */
+    record Fill(long first, long end, int characters) implements Command<Bank, Boolean> {
         @Override
-        public Boolean applyTo(Tally tally, CommandContext context) {
+        public Boolean applyTo(Bank bank, CommandContext context) {
             for (long key = first; key < end; key++) {
-                tally.rows.put(key, new Row(0, "x".repeat(characters)));
+                bank.accounts.put(key, new Account());
+                if (characters > 0) {
+                    bank.documents.put(key, "x".repeat(characters));
+                }
             }
             return true;
         }
     }
 
-    private final Replicated<Tally> object;
+    private final Replicated<Bank> object;
+    private final String clientAddress = "127.0.0.1:" + FreePorts.take(1).getFirst();
+    private int rows;
 
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Replicated.Builder<Tally> builder = Replicated.transactional(() -> new Tally(new Table<>()));
+        Replicated.Builder<Bank> builder = Replicated.transactional(Bank::new);
         if (Boolean.getBoolean(NodeControl.LONG_LOG)) {
             builder.node(node -> node.snapshots(SnapshotPolicy.ON_REQUEST));
         }
-        object = builder.commands(Count.class, Fill.class)
+        if (Boolean.getBoolean(NodeControl.INSECURE)) {
+            builder.insecure();
+        }
+        object = builder.commands(Transfer.class, Fill.class)
                 .directory(folder)
-                .options(options -> options.withMaxInFlight(1_024))
+                .options(options -> options.withMaxInFlight(ObjectCosts.CLIENTS))
                 .node(node -> JangadaNode.withPeers(node.self(self, JangadaNode.address(ports, self)), self, ports))
+                .serve(clientAddress)
                 .start();
     }
 
@@ -101,13 +94,23 @@ final class ObjectNode implements BenchedNode {
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
-        return object.execute(new Count(command));
+        return object.execute(Transfer.among(rows));
+    }
+
+    @Override
+    public CompletableFuture<?> read() {
+        long key = ThreadLocalRandom.current().nextLong(rows);
+        return object.read(bank -> Objects.requireNonNull(bank.accounts.get(key)).cents);
     }
 
     @Override
     public String state() {
-        return object.read(tally -> tally.count + " commands with checksum " + tally.checksum)
-                .join();
+        return object.read(bank -> bank.accounts.entrySet().stream()
+                        .limit(ROWS_PER_COMMAND)
+                        .mapToLong(row -> row.getKey() * row.getValue().cents)
+                        .sum())
+                .join()
+                .toString();
     }
 
     @Override
@@ -117,14 +120,20 @@ final class ObjectNode implements BenchedNode {
                 String[] parts = argument.split(" ", -1);
                 yield fill(Long.parseLong(parts[0]), Integer.parseInt(parts[1]));
             }
+            case "rows" -> {
+                rows = object.read(bank -> bank.accounts.size()).join();
+                yield Integer.toString(rows);
+            }
+            case "address" -> clientAddress;
+            case "reads" -> Load.of(argument).run(_ -> read()).toString();
             case "snapshot" -> duringSnapshot(Load.of(argument)).toString();
             default -> BenchedNode.super.control(request, argument);
         };
     }
 
-    private String fill(long rows, int characters) {
-        for (long first = 0; first < rows; first += ROWS_PER_COMMAND) {
-            object.execute(new Fill(first, Math.min(rows, first + ROWS_PER_COMMAND), characters))
+    private String fill(long count, int characters) {
+        for (long first = 0; first < count; first += ROWS_PER_COMMAND) {
+            object.execute(new Fill(first, Math.min(count, first + ROWS_PER_COMMAND), characters))
                     .join();
         }
         return "filled";

@@ -46,12 +46,12 @@ final class BenchScenarioTest {
     }
 
     @Test
-    void objectsAreMeasuredInBothModesWithRowsAndDuringASnapshot(@TempDir Path folder) throws Exception {
+    void objectsAreMeasuredOnEachRouteAndDuringASnapshot(@TempDir Path folder) throws Exception {
         Table table = BenchScenario.OBJECTS.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
 
         assertThat(table.rows().stream().map(row -> row.get(0)).distinct())
                 .containsExactly(
-                        "no rows", "1,000 rows", "10,000 rows", "10 MB, no snapshot", "10 MB, during a snapshot");
+                        "1,000 rows", "from a follower", "from a client", "queries", "10,000 rows", "raw commands", "10 MB, no snapshot", "10 MB, during a snapshot");
         assertThat(table.rows()).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
         assertThat(folder).isEmptyDirectory();
     }
