@@ -15,6 +15,7 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.ObjectCalls;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +72,7 @@ record AdminActions(
                 throw new AdminException("This release does not know the call. Upgrade the server", false);
             }
             if (!ONLY_READS.contains(request.action())) {
-                LOG.info("administration by {}: {}", SafeText.escape(caller), SafeText.escape(request));
+                LOG.info("administration by {}: {}", SafeText.escape(caller), SafeText.escape(request.withData(null)));
             }
             connection.allow(LONG_CALL);
             value = host == null ? execute(request, connection) : executeGuarded(request, connection);
@@ -152,7 +154,17 @@ record AdminActions(
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
             case DELETE -> delete(group, request.number(), request.guardOrNone().ifIdentity());
+            case OBJECT -> callObject(node(group), Objects.requireNonNullElse(request.data(), ""));
         };
+    }
+
+    private String callObject(RaftNode<?> node, String request) {
+        ObjectCalls object = ObjectCalls.of(node)
+                .orElseThrow(() -> new AdminException(
+                        "This node runs no replicated object. Pass Replicated.node() to AdminServer.forNode", false));
+        return Base64.getEncoder()
+                .encodeToString(
+                        environment.await(object.answer(Base64.getDecoder().decode(request))));
     }
 
     private RaftHost ownHost() {

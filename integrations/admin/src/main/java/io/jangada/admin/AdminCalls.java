@@ -89,7 +89,7 @@ record AdminCalls(AdminEnvironment environment, @Nullable TlsSetup tls, Protecti
 
     private static Duration patience(Request request) {
         return switch (request.action()) {
-            case SNAPSHOT, DOWNLOAD, RESCUE, RESTORE, CREATE, DELETE, DRAIN, COMPARE -> AdminActions.LONG_CALL;
+            case SNAPSHOT, DOWNLOAD, RESCUE, RESTORE, CREATE, DELETE, DRAIN, COMPARE, OBJECT -> AdminActions.LONG_CALL;
             default -> AdminWire.PATIENCE;
         };
     }

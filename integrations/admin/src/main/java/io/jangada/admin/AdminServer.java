@@ -34,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the calls of a {@link GroupAdmin} and of the commands {@code jangada group} and {@code jangada host}.
+ * Accepts the calls of a {@link GroupAdmin} and of the commands {@code jangada group}, {@code jangada host} and
+ * {@code jangada object}.
  *
  * <pre>{@code
  * AdminServer admin = AdminServer.forHost(host).start("127.0.0.1:7200");
@@ -47,6 +48,10 @@ public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int MAX_CONNECTIONS = 64;
     private static final int MAX_REQUEST_BYTES = 64 << 10;
+
+    /** The request of an accepted caller can have a row of 1 MiB, in Base64. */
+    private static final int MAX_ACCEPTED_BYTES = 2 << 20;
+
     private static final int CHECK_MILLIS = 1_000;
     private static final String NEEDS_SECRET = "The call is in plain text, but the server requires its secret. Use"
             + " release 0.8.0 or later, without --insecure. If the server has secret(), name a file with --secret";
@@ -140,7 +145,8 @@ public final class AdminServer implements AutoCloseable {
                         : "The certificate " + CertificateText.quoted(caller) + " has no right to administer. Use one"
                                 + " whose common name is among the administrators of the server";
             }
-            Request request = AdminWire.read(connection.in(), MAX_REQUEST_BYTES, Request.class);
+            Request request = AdminWire.read(
+                    connection.in(), refusal == null ? MAX_ACCEPTED_BYTES : MAX_REQUEST_BYTES, Request.class);
             if (refusal == null) {
                 connection.trust();
                 actions.answer(request, caller, connection);

@@ -64,7 +64,8 @@ final class AdminWire {
         CHECK_CREATE,
         CREATE,
         JOIN,
-        DELETE
+        DELETE,
+        OBJECT
     }
 
     /**
@@ -74,6 +75,7 @@ final class AdminWire {
      * @param steps the steps of a change, or the voters of a new group
      * @param number the index of the membership that a change or deletion relies on, or the size of a backup; else −1
      * @param guard null if the call needs none
+     * @param data the request for a replicated object in Base64, or null
      */
     record Request(
             Action action,
@@ -82,11 +84,16 @@ final class AdminWire {
             List<Step> steps,
             long number,
             boolean force,
-            @Nullable Guard guard) {
+            @Nullable Guard guard,
+            @Nullable String data) {
         static final GroupId NO_GROUP = new GroupId(0);
 
         Request with(Guard value) {
-            return new Request(action, group, node, steps, number, force, value);
+            return new Request(action, group, node, steps, number, force, value, data);
+        }
+
+        Request withData(@Nullable String value) {
+            return new Request(action, group, node, steps, number, force, guard, value);
         }
 
         Guard guardOrNone() {
@@ -98,12 +105,13 @@ final class AdminWire {
         }
 
         static Request of(Action action, GroupId group, List<Step> steps, long number) {
-            return new Request(action, requireNonNull(group, "group"), NodeId.NONE, steps, number, false, null);
+            return new Request(action, requireNonNull(group, "group"), NodeId.NONE, steps, number, false, null, null);
         }
 
         static Request change(GroupId group, MembershipChange change) {
             List<Step> steps = change.steps().stream().map(Step::of).toList();
-            return new Request(Action.CHANGE, group, NodeId.NONE, steps, change.expectedIndex(), change.force(), null);
+            return new Request(
+                    Action.CHANGE, group, NodeId.NONE, steps, change.expectedIndex(), change.force(), null, null);
         }
     }
 

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -188,7 +189,7 @@ public final class GroupAdmin {
     /** Transfers the leadership to a voter, or to any with {@link NodeId#NONE}. Returns the new leader. */
     public NodeId transferLeadership(GroupId group, NodeId target) {
         Request request =
-                new Request(Action.TRANSFER, group, requireNonNull(target, "target"), List.of(), -1, false, null);
+                new Request(Action.TRANSFER, group, requireNonNull(target, "target"), List.of(), -1, false, null, null);
         return environment.repeat(BRIEFLY, () -> survey(group).askGroup(request).as(NodeId.class));
     }
 
@@ -273,6 +274,17 @@ public final class GroupAdmin {
         } catch (AdminException e) {
             throw new AdminException("The rollback of group " + group + " is not confirmed: " + e.getMessage(), false);
         }
+    }
+
+    /**
+     * Sends a request of {@code jangada object} to a replicated object once, and returns the reply. Their format is
+     * internal, and can change in any release.
+     */
+    public byte[] callObject(byte[] request) {
+        Request call = Request.of(Action.OBJECT, GroupId.FIRST)
+                .withData(Base64.getEncoder().encodeToString(request));
+        GroupSurvey survey = environment.repeat(BRIEFLY, () -> survey(GroupId.FIRST));
+        return Base64.getDecoder().decode(survey.askGroup(call).as(String.class));
     }
 
     /** Creates an empty group whose voters are these hosts. Does nothing where it exists with these members. */

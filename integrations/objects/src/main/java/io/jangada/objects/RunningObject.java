@@ -2,9 +2,13 @@ package io.jangada.objects;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.internal.ObjectCalls;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.objects.inspect.Excerpt;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
@@ -58,6 +62,7 @@ final class RunningObject<S> {
     void start(@Nullable String clientAddress, Consumer<RemoteServer.Builder<?>> serverSettings) throws IOException {
         try {
             startMember();
+            new Administration().addTo(member.node());
             if (clientAddress != null) {
                 RemoteServer.Builder<byte[]> builder = RemoteServer.builder(member.node(), ResultCodec.BYTES);
                 serverSettings.accept(builder);
@@ -117,6 +122,7 @@ final class RunningObject<S> {
     void close() {
         member.requireOutside();
         if (closed.compareAndSet(false, true)) {
+            ObjectCalls.remove(member.node());
             Optional.ofNullable(server).ifPresent(RemoteServer::close);
             await("removing the delivered events", member.stopDelivery(), LISTENER_WAIT_SECONDS);
             member.closeSessions();
@@ -141,6 +147,17 @@ final class RunningObject<S> {
                     Objects.requireNonNullElse(e.getMessage(), "it takes too long"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Answers {@code jangada object} on the admin port, which remote clients cannot use. */
+    private final class Administration extends ObjectCalls {
+        @Override
+        public CompletableFuture<byte[]> answer(byte[] request) {
+            return request.length > 0 && request[0] == RequestCodec.IMPORT
+                    ? member.submit(request)
+                    : member.query(
+                            ReadLevel.LINEARIZABLE, request.length, true, call -> Excerpt.answer(request, call.data));
         }
     }
 }

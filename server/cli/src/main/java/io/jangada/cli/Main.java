@@ -6,6 +6,7 @@ import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.dev.DevCommand;
 import io.jangada.cli.group.GroupCommand;
 import io.jangada.cli.group.HostCommand;
+import io.jangada.cli.group.ObjectCommand;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.CommandRunner;
 import io.jangada.server.command.ExitCode;
@@ -27,7 +28,7 @@ public final class Main {
 
     /** Commands with keys, values or passwords as arguments. There, {@code @home} is text and not a file name. */
     private static final Set<String> KEY_COMMANDS =
-            Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role", "backup");
+            Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role", "backup", "object");
 
     private Main() {}
 
@@ -91,6 +92,7 @@ public final class Main {
         commands.put("log", LogCommand::new);
         commands.put("group", GroupCommand::commandLine);
         commands.put("host", HostCommand::commandLine);
+        commands.put("object", ObjectCommand::new);
         commands.put("certs", CertsCommand::new);
         commands.put("secret", SecretCommand::new);
         commands.put(

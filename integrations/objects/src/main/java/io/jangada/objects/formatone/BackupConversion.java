@@ -2,20 +2,22 @@ package io.jangada.objects.formatone;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.ChunkStream;
 import io.jangada.api.internal.DurableFiles;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.storage.PortableSnapshot;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Converts a backup of format 1 to one of format 2. */
@@ -36,35 +38,45 @@ public final class BackupConversion {
             publish(replay.run(List.of()), new LogPosition(meta.index(), meta.term()), converted);
             replay.notes.forEach(LoggerFactory.getLogger(BackupConversion.class)::warn);
         } catch (IOException | UnstorableException e) {
-            // The message of the file system is often only a path.
-            String cause = e instanceof FileSystemException ? e + ". Check the path" : e.getMessage();
-            throw new IOException("Cannot convert the backup " + backup + ": " + cause, e);
+            throw failure("Cannot convert the backup " + backup, e);
         }
     }
 
-    /** Restores a backup into a state machine. Reads its whole content first, because its checksum is at its end. */
+    /** Returns the exception for a task that has failed. */
+    public static IOException failure(String task, Exception why) {
+        // The message of the file system is often only a path.
+        String cause = why instanceof FileSystemException ? why + ". Check the path" : why.getMessage();
+        return new IOException(task + ": " + cause, why);
+    }
+
+    /** Restores a backup into a state machine. Verifies the whole file first, because its checksum is at its end. */
     public static SnapshotMeta restore(Path backup, StateMachine<?> target) throws IOException {
+        SnapshotMeta meta = PortableSnapshot.verify(backup);
         try (InputStream in = Files.newInputStream(backup)) {
-            PortableSnapshot source = PortableSnapshot.open(in);
-            Backup pieces = source.content();
-            ByteArrayOutputStream content = new ByteArrayOutputStream();
-            for (Backup.Piece piece = pieces.next(PIECE_BYTES); piece != null; piece = pieces.next(PIECE_BYTES)) {
-                content.writeBytes(piece.bytes());
-            }
-            target.restore(
-                    source.meta().index(), source.meta().term(), new ByteArrayInputStream(content.toByteArray()));
-            return source.meta();
+            Backup pieces = PortableSnapshot.open(in).content();
+            target.restore(meta.index(), meta.term(), new ChunkStream() {
+                @Override
+                protected @Nullable ByteBuffer next() throws IOException {
+                    Backup.Piece piece = pieces.next(PIECE_BYTES);
+                    while (piece != null && piece.bytes().length == 0) {
+                        piece = pieces.next(PIECE_BYTES);
+                    }
+                    return piece == null ? null : ByteBuffer.wrap(piece.bytes());
+                }
+            });
+            return meta;
         }
     }
 
     /** Gives the file its name only when it is complete and durable. */
-    private static void publish(StateSnapshot snapshot, LogPosition position, Path file) throws IOException {
+    public static void publish(StateSnapshot snapshot, LogPosition position, Path file) throws IOException {
         Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), file.getFileName() + "-", ".tmp");
         try {
             PortableSnapshot.write(snapshot, position, partial);
             DurableFiles.syncFile(partial);
             if (!Files.exists(file)) {
                 Files.move(partial, file);
+                DurableFiles.syncFolder(Objects.requireNonNull(partial.getParent()));
             } else if (Files.mismatch(partial, file) >= 0) {
                 throw new IOException(file + " exists with other content. Choose another name");
             }

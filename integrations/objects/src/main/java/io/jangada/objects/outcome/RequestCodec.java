@@ -8,6 +8,9 @@ import java.nio.charset.StandardCharsets;
 public final class RequestCodec {
     public static final int HEADER_BYTES = 2;
 
+    /** Starts the content of a request that imports rows. Only an administrator may send it. */
+    public static final byte IMPORT = '+';
+
     /** The format of replies, and of the requests of remote clients. */
     private static final byte FORMAT = '1';
 
@@ -92,10 +95,17 @@ public final class RequestCodec {
             return true; // It manages the session, and has no request.
         } else if (letterAt(sessionCommand, start) != COMMAND && letterAt(sessionCommand, start) != PLAIN_COMMAND) {
             return false;
+        } else if (sessionCommand.length > start + HEADER_BYTES && sessionCommand[start + HEADER_BYTES] == IMPORT) {
+            return false;
         }
         sessionCommand[start] = OutcomeMachine.FORMAT;
         sessionCommand[start + 1] = OutcomeMachine.COMMAND;
         return true;
+    }
+
+    /** Returns whether no member runs 0.7.0, which would pass the import of a remote client to the log. */
+    public static boolean admitsImports(TableSet data) {
+        return !data.table(StateLimit.TABLE).rows().isEmpty();
     }
 
     /** Returns the letter of the frame at this offset, or 0 if it has another format. */

@@ -101,7 +101,12 @@ final class AdminOptions {
 
     /** Runs a task and returns the exit code. */
     int run(Consumer<GroupAdmin> task) {
-        attempt(() -> task.accept(admin()));
+        return finish(() -> task.accept(admin()));
+    }
+
+    /** Runs a task that may need no server, and returns the exit code. */
+    int finish(Runnable task) {
+        attempt(task);
         if (problems > 1) {
             spec.commandLine().getErr().println("jangada: " + problems + " problems; see above.");
         }
@@ -119,7 +124,7 @@ final class AdminOptions {
         }
     }
 
-    private GroupAdmin admin() {
+    GroupAdmin admin() {
         if (endpoints == null || endpoints.isEmpty()) {
             throw new ConfigException("Name the admin servers of all hosts with --admin or JANGADA_ADMIN.");
         }
@@ -194,7 +199,7 @@ final class AdminOptions {
         JsonArray json = new JsonArray();
         for (List<Object> row : rows) {
             table.row(row.stream()
-                    .map(cell -> String.valueOf(cell).replaceAll("^\\[|]$| ", ""))
+                    .map(cell -> cell instanceof String text ? text : String.valueOf(cell).replaceAll("^\\[|]$| ", ""))
                     .toArray(String[]::new));
             json.add(object(IntStream.range(0, row.size())
                     .boxed()
