@@ -38,15 +38,10 @@ public final class BackupConversion {
             publish(replay.run(List.of()), new LogPosition(meta.index(), meta.term()), converted);
             replay.notes.forEach(LoggerFactory.getLogger(BackupConversion.class)::warn);
         } catch (IOException | UnstorableException e) {
-            throw failure("Cannot convert the backup " + backup, e);
+            // The message of the file system is often only a path.
+            String cause = e instanceof FileSystemException ? e + ". Check the path" : e.getMessage();
+            throw new IOException("Cannot convert the backup " + backup + ": " + cause, e);
         }
-    }
-
-    /** Returns the exception for a task that has failed. */
-    public static IOException failure(String task, Exception why) {
-        // The message of the file system is often only a path.
-        String cause = why instanceof FileSystemException ? why + ". Check the path" : why.getMessage();
-        return new IOException(task + ": " + cause, why);
     }
 
     /** Restores a backup into a state machine. Verifies the whole file first, because its checksum is at its end. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,7 +17,6 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.jangada.objects.formatone.BackupConversion;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.RequestCodec;
@@ -37,6 +37,7 @@ import java.util.Map;
 record ImportFile(RowLines lines, List<Line> rows) {
     private static final ObjectMapper STRICT = new ObjectMapper(JsonFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNameLength(BindingScope.MAX_ROW_BYTES)
                             .build())
@@ -77,7 +78,10 @@ record ImportFile(RowLines lines, List<Line> rows) {
                 throw failure(file, Math.max(at, number), cause + ". Write valid JSON in UTF-8", e);
             }
         } catch (IOException e) {
-            throw BackupConversion.failure("Cannot read " + file, e);
+            throw new IOException("Cannot read " + file + ": " + e.getMessage(), e);
+        }
+        if (rows.isEmpty()) {
+            throw new UnstorableException("Cannot import " + file + ": it is empty. Check the command that wrote it");
         }
         return new ImportFile(lines, rows);
     }

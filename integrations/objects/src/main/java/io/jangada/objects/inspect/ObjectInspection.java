@@ -105,7 +105,7 @@ public abstract sealed class ObjectInspection {
             try {
                 BackupConversion.restore(backup, reader);
             } catch (IOException e) {
-                throw BackupConversion.failure("Cannot read the backup " + backup, e);
+                throw new IOException("Cannot read the backup " + backup + ": " + e.getMessage(), e);
             }
             return new Excerpt(TableSet.EMPTY.with(rows), sizes);
         }
@@ -144,7 +144,7 @@ public abstract sealed class ObjectInspection {
             try (StateSnapshot changed = editor.snapshot().orElseThrow()) {
                 BackupConversion.publish(changed, new LogPosition(meta.index(), meta.term()), target);
             } catch (IOException e) {
-                throw BackupConversion.failure("Cannot write the backup " + target, e);
+                throw new IOException("Cannot write the backup " + target + ": " + e.getMessage(), e);
             }
             return changes.size();
         }

@@ -144,7 +144,8 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             boolean fits = given.size() == 1 && members.has(given.getFirst()) && plain.hasNonNull(given.getFirst());
             require(fits, plain, path, "an object whose only field is one of ", members);
             String option = given.getFirst();
-            return kinds.arrayNode().add(option).add(stored(members.get(option), plain.get(option), step(path, option)));
+            JsonNode value = stored(members.get(option), plain.get(option), step(path, option));
+            return kinds.arrayNode().add(option).add(value);
         }
         require(plain.isObject(), plain, path, "an object with the fields ", members);
         Map<String, JsonNode> fields = new TreeMap<>();

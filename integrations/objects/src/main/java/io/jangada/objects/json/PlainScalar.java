@@ -89,11 +89,13 @@ public final class PlainScalar {
     /** Accepts numbers and booleans in quotes too, because the keys of a JSON object are strings. */
     private Object parse(JsonNode plain) {
         String text = plain.asText();
+        boolean isWhole = isNumber && !isBinary && shape.boxed != BigDecimal.class && text.endsWith(".0");
+        boolean isFlag = shape.boxed == Boolean.class;
         RuntimeException cause = null;
         try {
-            if (plain.isTextual() || (isNumber ? plain.isNumber() : plain.isBoolean() && shape.boxed == Boolean.class)) {
-                Object value = shape.parse(text);
-                boolean mustBeSame = value instanceof Boolean || value instanceof Character;
+            if (plain.isTextual() || (isNumber ? plain.isNumber() : plain.isBoolean() && isFlag)) {
+                Object value = shape.parse(isWhole ? text.substring(0, text.length() - 2) : text);
+                boolean mustBeSame = isFlag || value instanceof Character;
                 boolean overflows =
                         isBinary && Double.isInfinite(((Number) value).doubleValue()) && !text.endsWith("Infinity");
                 if (!overflows && (!mustBeSame || value.toString().equals(text))) {

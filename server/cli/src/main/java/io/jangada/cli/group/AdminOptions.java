@@ -124,6 +124,10 @@ final class AdminOptions {
         }
     }
 
+    boolean hasEndpoints() {
+        return endpoints != null;
+    }
+
     GroupAdmin admin() {
         if (endpoints == null || endpoints.isEmpty()) {
             throw new ConfigException("Name the admin servers of all hosts with --admin or JANGADA_ADMIN.");

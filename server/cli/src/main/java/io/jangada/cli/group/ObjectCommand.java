@@ -14,7 +14,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,12 +61,12 @@ public final class ObjectCommand implements Runnable {
         int run(Task task) {
             if (backup != null && spec.commandLine().getParseResult().hasMatchedOption("--admin")) {
                 throw new ConfigException("Give only one of --backup and --admin.");
+            } else if (backup == null && !options.hasEndpoints()) {
+                throw new ConfigException("Name a backup with --backup, or the members with --admin or JANGADA_ADMIN.");
             }
             return options.finish(() -> {
                 try {
                     task.run();
-                } catch (FileSystemException e) {
-                    options.fail(FileErrors.explained("Cannot use a file: " + e + ". Check the path", e));
                 } catch (IOException | IllegalArgumentException e) {
                     options.fail(FileErrors.explained(String.valueOf(e.getMessage()), e));
                 } catch (OutOfMemoryError e) {
@@ -167,6 +166,8 @@ public final class ObjectCommand implements Runnable {
             }
             DurableFiles.syncFile(part);
             DurableFiles.rename(part, file);
+        } catch (IOException e) {
+            throw new IOException("Cannot export to " + file + ": " + e.getMessage(), e);
         } finally {
             FolderTree.deleteIfPossible(part);
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.admin.AdminServer;
 import io.jangada.api.StateMachine;
 import io.jangada.cli.Main;
+import io.jangada.core.config.Timing;
 import io.jangada.core.model.LogPosition;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
@@ -167,6 +168,7 @@ final class ObjectCommandTest {
 
     private <S> Replicated<S> alone(Replicated.Builder<S> builder, @Nullable Path backup) throws Exception {
         stopAll();
+        builder.node(node -> node.timing(Timing.ofMillis(10, 50, 100)));
         if (backup != null) {
             builder.node(node -> node.initialState(backup));
         }
@@ -231,7 +233,11 @@ final class ObjectCommandTest {
     void aGroupAndItsBackupShowTheSamePlainValues() throws Exception {
         Path backup = filledBackup();
         for (List<String> words : List.of(
-                List.of("tables"), List.of("get"), List.of("get", "notes"), List.of("get", "seats", SEAT), List.of("export"))) {
+                List.of("tables"),
+                List.of("get"),
+                List.of("get", "notes"),
+                List.of("get", "seats", SEAT),
+                List.of("export"))) {
             List<Object> onBackup = new ArrayList<>(words);
             onBackup.addAll(List.of("--backup", backup));
             assertThat(run(0, onBackup.toArray())).isEqualTo(run(0, words.toArray()));
@@ -261,7 +267,7 @@ final class ObjectCommandTest {
         run(0, "export", export);
 
         Replicated<Shop> second = alone(shop(), null);
-        run(0, "import", lines("{'state':{'sold':9}}"));
+        run(0, "import", lines("{'state':{'sold':9.0}}"));
         Path empty = backupOf(second);
         byte[] before = Files.readAllBytes(empty);
         assertThat(run(0, "import", export)).isEqualTo("Imported 4 lines.");
@@ -308,6 +314,7 @@ final class ObjectCommandTest {
                     .contains(file + ", line 3: ", problem.getValue(), "Nothing was imported");
         }
         assertThat(output).doesNotExist();
+        assertThat(run(1, "import", lines(""))).contains("it is empty");
 
         Path file = lines(note(1), "{'table':'seats','key':" + SEAT + ",'row':{'Card':{'digits':'1'}}}");
         assertThat(run(1, "import", file, "--batch-bytes", 1))
