@@ -21,7 +21,7 @@ public final class PlainScalar {
     private static final int MAX_NUMBER_CHARS = 100;
 
     private static final Map<String, Optional<PlainScalar>> BY_NAME = new ConcurrentHashMap<>();
-    private static final Bindings KEYS = new Bindings(element -> null, Void.class);
+    private static final Bindings KEYS = new Bindings(element -> null, Void.class, Void.class);
 
     private final Scalar shape;
     private final boolean isNumber;

@@ -13,6 +13,7 @@ import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
+import io.jangada.objects.TableIndex;
 import io.jangada.objects.formatone.BackupConversion;
 import io.jangada.objects.outcome.BackupRows;
 import io.jangada.objects.outcome.RequestCodec;
@@ -85,7 +86,9 @@ final class ObjectCommandTest {
     static final class Shop {
         final Map<String, Item> items = new Table<>();
         final Map<Seat, Payment> seats = new Table<>();
-        final Map<Long, String> notes = new Table<>();
+        final Table<Long, String> notes = new Table<>();
+        final TableIndex<String, Long, String> byText =
+                notes.unique(text -> text.substring(0, Math.min(20, text.length())));
         long sold;
         String name = "Table of contents";
     }
@@ -319,6 +322,8 @@ final class ObjectCommandTest {
         Path file = lines(note(1), "{'table':'seats','key':" + SEAT + ",'row':{'Card':{'digits':'1'}}}");
         assertThat(run(1, "import", file, "--batch-bytes", 1))
                 .contains(file + ", line 2: ", "a card has four digits", "Nothing was imported");
+        Path repeated = lines(note(1), "{'table':'notes','key':2,'row':'text 1'}");
+        assertThat(run(1, "import", repeated)).contains("lines 1 to 2: ", "byText", "Nothing was imported");
         assertThat(run(0, "export")).isEqualTo(run(0, "export", "--backup", backup));
     }
 
@@ -337,6 +342,8 @@ final class ObjectCommandTest {
             assertThat(member.read(state -> state.notes.size()).join()).isEqualTo(6_001);
         }
         assertThat(run(0, "get", "notes", "--limit", 3)).hasLineCount(3).endsWith(note(1));
+        assertThat(members.getLast().read(state -> state.byText.get("text 7")).join())
+                .isEqualTo(Map.entry(7L, "text 7"));
     }
 
     @Test
