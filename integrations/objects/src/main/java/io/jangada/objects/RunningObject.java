@@ -9,15 +9,18 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.objects.inspect.Excerpt;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.RequestCodec;
+import io.jangada.objects.outcome.SparingExecutor;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.remote.RemoteServer;
 import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
@@ -43,6 +46,7 @@ final class RunningObject<S> {
     final ObjectMember<S> member;
     private final ExecutorService threads;
     private final ForkJoinPool callbacks;
+    private final Executor completions = new SparingExecutor(this::runInPool, SessionClock.system());
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable RemoteServer server;
 
@@ -112,6 +116,10 @@ final class RunningObject<S> {
     }
 
     void complete(Runnable task) {
+        completions.execute(task);
+    }
+
+    private void runInPool(Runnable task) {
         try {
             callbacks.execute(task);
         } catch (RejectedExecutionException e) {

@@ -15,6 +15,7 @@ import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableRows;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,9 +35,13 @@ final class WorkingCopy<S> {
     /** Beyond this size, a command stores no row that it has only read. The test would slow each small command. */
     private static final long MAX_CONVERTED_BYTES = 512;
 
+    /** The fields of the state that were read last, with their JSON, which nothing changes. */
+    private static volatile WeakReference<Map.@Nullable Entry<byte[], JsonNode>> latestRoot = new WeakReference<>(null);
+
     final S state;
     private final Bindings.OfState bindings;
     private final UserCall call;
+    private final byte @Nullable [] root;
     private final boolean writes;
     private final BindingScope scope;
     private final @Nullable Defaults defaults;
@@ -61,11 +66,11 @@ final class WorkingCopy<S> {
         this.writes = writes;
         this.defaults = defaults;
         this.scope = new BindingScope(BindingScope.Use.ROW, defaults);
-        byte[] root = call.data.table(TableSet.ROOT).rows().get("");
+        this.root = call.data.table(TableSet.ROOT).rows().get("");
         if (root != null && call instanceof QueryCall query) {
             query.charge(RowMap.decodedCostOf("", root));
         }
-        JsonNode storedRoot = root == null ? null : BindingScope.parse(root, 0);
+        JsonNode storedRoot = root == null ? null : parsed(root);
         this.state = storedRoot == null
                 ? initial.get()
                 : (S) requireNonNull(scope.readPart(bindings.root(), storedRoot, "the state"));
@@ -77,9 +82,18 @@ final class WorkingCopy<S> {
         }
     }
 
+    private static JsonNode parsed(byte[] root) {
+        Map.Entry<byte[], JsonNode> latest = latestRoot.get();
+        if (latest == null || latest.getKey() != root) {
+            latest = Map.entry(root, BindingScope.parse(root, 0));
+            latestRoot = new WeakReference<>(latest);
+        }
+        return latest.getValue();
+    }
+
     /** Returns the name under which the data has a table. */
     static String nameOf(Binding.OfTable table) {
-        return "." + table.name;
+        return table.storedName;
     }
 
     /** Counts memory that the command retains, and ends a call that was abandoned. */
@@ -109,18 +123,14 @@ final class WorkingCopy<S> {
                     changes.add(new TableSet.Change(nameOf(table.binding), key, null));
                 }
             }
-            for (Map.Entry<String, Map.Entry<Object, Object>> row : List.copyOf(rows.touched.entrySet())) {
-                String path =
-                        table.binding.field.getName() + "[" + row.getValue().getKey() + "]";
-                byte[] bytes =
-                        scope.write(table.binding.rows, row.getValue().getValue(), path, BindingScope.MAX_ROW_BYTES);
-                TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.getKey(), bytes);
-                if (rows.written.contains(row.getKey())) {
-                    Object _ = table.keyOf(row.getKey()); // Fails if the stored key would find another row.
-                    addIfChanged(changes, change, table.binding.rows, path);
-                } else if (changedBytes + change.size() < MAX_CONVERTED_BYTES
-                        || !table.isOnlyConverted(row.getKey(), bytes)) {
-                    addIfChanged(changes, change, table.binding.rows, path);
+            for (TableRows.Decoded row : rows.touched.values().toArray(new TableRows.Decoded[0])) {
+                if (row.isPut) {
+                    Object _ = table.keyOf(row.stored); // Fails if the stored key would find another row.
+                }
+                try {
+                    addIfChanged(changes, table, row);
+                } catch (UnstorableException e) {
+                    throw e.in(table.binding.field.getName() + "[" + row.getKey() + "]");
                 }
                 if (limited && changedBytes > MAX_CHANGED_BYTES) {
                     throw new UnstorableException("It changes more than " + MAX_CHANGED_BYTES
@@ -132,8 +142,10 @@ final class WorkingCopy<S> {
                 table.indexes.checkChanges(table.storedIndexes(), own, rowDefaults());
             }
         }
-        byte[] root = scope.write(bindings.root(), state, "the state", BindingScope.MAX_ROW_BYTES);
-        addIfChanged(changes, new TableSet.Change(TableSet.ROOT, "", root), bindings.root(), "the state");
+        byte[] fields = scope.write(bindings.root(), state, "the state", BindingScope.MAX_ROW_BYTES);
+        if (!Arrays.equals(fields, root)) {
+            add(changes, new TableSet.Change(TableSet.ROOT, "", fields), bindings.root(), "the state");
+        }
         scope.requireNothingLost();
         return changes;
     }
@@ -142,14 +154,24 @@ final class WorkingCopy<S> {
         return Objects.requireNonNullElse(defaults, Defaults.NONE);
     }
 
-    private void addIfChanged(List<TableSet.Change> changes, TableSet.Change row, Binding binding, String path) {
-        byte[] bytes = requireNonNull(row.value());
-        if (!Arrays.equals(bytes, call.data.table(row.table()).rows().get(row.key()))) {
-            // An unreadable row would fail all later calls that use it.
-            Object _ = new BindingScope(BindingScope.Use.CHECK).readPart(binding, BindingScope.parse(bytes, 0), path);
-            changedBytes += row.size();
-            changes.add(row);
+    private void addIfChanged(List<TableSet.Change> changes, Attached table, TableRows.Decoded row) {
+        byte[] bytes = scope.write(table.binding.rows, row.getValue(), "", BindingScope.MAX_ROW_BYTES);
+        byte[] before = row.bytes == null ? table.stored.rows().get(row.stored) : row.bytes;
+        TableSet.Change change = new TableSet.Change(nameOf(table.binding), row.stored, bytes);
+        if (!Arrays.equals(bytes, before)
+                && (row.isPut
+                        || changedBytes + change.size() < MAX_CONVERTED_BYTES
+                        || !table.isOnlyConverted(before, bytes))) {
+            add(changes, change, table.binding.rows, "");
         }
+    }
+
+    private void add(List<TableSet.Change> changes, TableSet.Change row, Binding binding, String path) {
+        // An unreadable row would fail all later calls that use it.
+        JsonNode json = BindingScope.parse(requireNonNull(row.value()), 0);
+        Object _ = new BindingScope(BindingScope.Use.CHECK).readPart(binding, json, path);
+        changedBytes += row.size();
+        changes.add(row);
     }
 
     private final class Attached implements TableRows.Source {
@@ -188,9 +210,8 @@ final class WorkingCopy<S> {
         }
 
         /** Returns whether these bytes differ from the stored row only because this release has written them. */
-        boolean isOnlyConverted(String key, byte[] bytes) {
-            byte[] before = stored.rows().get(key);
-            if (before == null || Arrays.equals(before, bytes)) {
+        boolean isOnlyConverted(byte @Nullable [] before, byte[] bytes) {
+            if (before == null) {
                 return false;
             }
             BindingScope fresh = new BindingScope(BindingScope.Use.ROW, defaults);
@@ -208,7 +229,11 @@ final class WorkingCopy<S> {
             JsonNode json = BindingScope.parse(bytes, 0);
             BindingScope reader = writes ? scope : new BindingScope(BindingScope.Use.RESULT, defaults);
             synchronized (reader) {
-                return requireNonNull(reader.readPart(binding.rows, json, binding.field.getName() + "[]"));
+                try {
+                    return requireNonNull(reader.readPart(binding.rows, json, "[]"));
+                } catch (UnstorableException e) {
+                    throw e.in(binding.field.getName());
+                }
             }
         }
 

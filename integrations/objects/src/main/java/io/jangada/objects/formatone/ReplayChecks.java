@@ -59,7 +59,7 @@ final class ReplayChecks {
         boolean[] sameOrder = {rows.index().size() <= 1};
         tables.put(map, table);
         rows.watcher = (access, key) -> {
-            Map.Entry<Object, Object> row = rows.touched.get(key);
+            TableRows.Decoded row = rows.touched.get(key);
             if (row != null && inCommand) {
                 used.put(row.getValue(), table.rows);
             }

@@ -84,6 +84,11 @@ public abstract class Binding {
 
         @Override
         Object read(JsonNode json, BindingScope in) {
+            if (shape.boxed == Long.class && (json.isInt() || json.isLong())) {
+                return json.longValue();
+            } else if (shape.boxed == Integer.class && json.isInt()) {
+                return json.intValue();
+            }
             String text = json.asText();
             if (!Number.class.isAssignableFrom(shape.boxed)) {
                 require(shape.boxed == Boolean.class ? json.isBoolean() : json.isTextual());
@@ -304,6 +309,10 @@ public abstract class Binding {
     /** A table of the state. Its rows are stored separately, so the field has only the signature of the keys. */
     public static final class OfTable extends Binding {
         public final String name;
+
+        /** The name under which the data has the rows. */
+        public final String storedName;
+
         public final Field field;
         public final TableKey keys;
         public final Binding rows;
@@ -314,6 +323,7 @@ public abstract class Binding {
         OfTable(String name, Field field, TableKey keys, Binding keysAsJson, Binding rows) {
             super(field.getType());
             this.name = name;
+            this.storedName = "." + name;
             this.field = field;
             this.keys = keys;
             this.keysAsJson = keysAsJson;

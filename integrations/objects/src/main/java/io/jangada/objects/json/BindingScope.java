@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.POJONode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
@@ -63,14 +62,17 @@ public final class BindingScope {
 
     final Use use;
     final @Nullable Defaults defaults;
-    private final IdentityHashMap<Object, Object> claimed = new IdentityHashMap<>(4);
-    private final IdentityHashMap<Object, Unknown> unknown = new IdentityHashMap<>(2);
-    private final List<Unknown> unknownInOrder = new ArrayList<>();
 
-    /** The objects that were read, to distinguish them from new ones. */
-    private final IdentityHashMap<Object, Object> loaded = new IdentityHashMap<>(4);
+    // Most scopes need none of these collections, so each is created at its first use.
+    private Map<Object, Object> claimed = Map.of();
+    private Map<Object, Unknown> unknown = Map.of();
 
-    private final Set<Class<?>> created = new HashSet<>();
+    /** The objects that were read. Only those with unknown fields are also in {@link #unknown}. */
+    private List<Object> loaded = List.of();
+
+    /** The objects that were written without unknown fields, while others had some. */
+    private Map<Object, Class<?>> families = Map.of();
+
     private @Nullable JsonGenerator json;
     private int depth;
 
@@ -118,7 +120,7 @@ public final class BindingScope {
     /** Returns the JSON in the bytes from this offset. */
     public static JsonNode parse(byte[] bytes, int offset) {
         try {
-            return TREES.readTree(bytes, offset, bytes.length - offset);
+            return JsonStreams.parse(bytes, offset);
         } catch (IOException e) {
             throw new UnstorableException("the bytes are no JSON. Send them with Replicated or ReplicatedClient", e);
         }
@@ -126,25 +128,16 @@ public final class BindingScope {
 
     /** Returns the bytes of a value. The path is for errors. */
     public byte[] write(Binding binding, @Nullable Object value, String path, int maxBytes) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
-            @Override
-            public synchronized void write(byte[] part, int offset, int length) {
-                if (length > maxBytes - size()) {
-                    throw new UnstorableException(
-                            "the whole value has more than " + maxBytes + " bytes. Divide it into smaller ones");
-                }
-                super.write(part, offset, length);
-            }
-        };
-        try (JsonGenerator generator = JSON.createGenerator(bytes)) {
-            json = generator;
+        try {
+            JsonStreams streams = JsonStreams.toWrite(maxBytes);
+            json = streams.generator;
             writePart(binding, value, "");
+            return streams.written();
         } catch (UnstorableException e) {
             throw e.in(path);
         } catch (IOException e) {
             throw new UnstorableException("writing it throws " + e, e).in(path);
         }
-        return bytes.toByteArray();
     }
 
     /** Returns the value of this JSON. The path is for errors. */
@@ -204,7 +197,11 @@ public final class BindingScope {
 
     /** Records that a mutable object is written. */
     void claim(Object mutable) {
-        if (use != Use.RESULT && claimed.put(mutable, mutable) != null) {
+        if (use == Use.RESULT) {
+            return;
+        }
+        claimed = claimed.isEmpty() ? new IdentityHashMap<>(4) : claimed;
+        if (claimed.put(mutable, mutable) != null) {
             throw new UnstorableException("this mutable " + mutable.getClass().getSimpleName()
                     + " is also stored in another place, and would become two objects. Store its key, a copy, or an"
                     + " immutable value such as a record or List.copyOf");
@@ -213,17 +210,20 @@ public final class BindingScope {
 
     void loaded(FieldsBinding owner, Object value, Map<String, JsonNode> unknownFields) {
         if (use == Use.ROW) {
-            loaded.put(value, value);
+            loaded = loaded.isEmpty() ? new ArrayList<>(4) : loaded;
+            loaded.add(value);
             if (!unknownFields.isEmpty()) {
-                Unknown kept = new Unknown(owner, unknownFields);
-                unknown.put(value, kept);
-                unknownInOrder.add(kept);
+                unknown = unknown.isEmpty() ? new IdentityHashMap<>() : unknown;
+                unknown.put(value, new Unknown(owner, unknownFields));
             }
         }
     }
 
     /** Writes the unknown fields with which this very object was read. */
     void writeUnknown(FieldsBinding owner, Object value) throws IOException {
+        if (unknown.isEmpty()) {
+            return;
+        }
         Unknown kept = unknown.get(value);
         if (kept != null) {
             kept.written = true;
@@ -231,15 +231,22 @@ public final class BindingScope {
                 json().writeFieldName(field.getKey());
                 TREES.writeTree(json(), field.getValue());
             }
-        } else if (!unknown.isEmpty() && !loaded.containsKey(value)) {
-            created.add(owner.family);
+        } else {
+            families = families.isEmpty() ? new IdentityHashMap<>() : families;
+            families.put(value, owner.family);
         }
     }
 
     /** Fails if an object with an unknown value is gone, and a new object could be its changed copy. */
     public void requireNothingLost() {
-        for (Unknown each : unknownInOrder) {
-            if (!each.written && created.contains(each.owner.family)) {
+        if (families.isEmpty()) {
+            return;
+        }
+        loaded.forEach(families::remove);
+        Set<Class<?>> created = new HashSet<>(families.values());
+        for (Object object : loaded) {
+            Unknown each = unknown.get(object);
+            if (each != null && !each.written && created.contains(each.owner.family)) {
                 each.fields.forEach((field, value) -> {
                     JsonNode usual =
                             defaults == null ? null : defaults.of(each.owner).get(field);

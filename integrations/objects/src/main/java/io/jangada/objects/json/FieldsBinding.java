@@ -38,6 +38,8 @@ final class FieldsBinding extends Binding {
             @Nullable Class<?> refilled,
             @Nullable Class<?> order) {}
 
+    private static final Comparator<Part> BY_POSITION = Comparator.comparingInt(Part::position);
+
     final String name;
 
     /** The highest sealed type above this class, or the class itself. */
@@ -47,6 +49,10 @@ final class FieldsBinding extends Binding {
     final List<String> superclasses = new ArrayList<>();
 
     private final Map<String, Part> parts = new TreeMap<>();
+
+    /** The values of {@link #parts}, which are slow to iterate. */
+    private Part[] inOrder = {};
+
     private final ObjectFactory factory;
     private final boolean isRecord;
     private boolean mutable;
@@ -87,6 +93,7 @@ final class FieldsBinding extends Binding {
         if (other != null) {
             throw UnstorableException.sameName(other.field, field);
         }
+        inOrder = parts.values().toArray(Part[]::new);
     }
 
     static @Nullable Object get(Field field, Object owner) {
@@ -113,7 +120,7 @@ final class FieldsBinding extends Binding {
                 name,
                 "class",
                 members -> parts.values().stream()
-                        .sorted(Comparator.comparingInt(Part::position))
+                        .sorted(BY_POSITION)
                         .forEach(part -> members.set(part.name, part.binding.describe(schema))));
     }
 
@@ -153,9 +160,13 @@ final class FieldsBinding extends Binding {
             out.claim(value);
         }
         out.json().writeStartObject();
-        for (Part part : parts.values()) {
-            Object content = get(part.field, value);
+        for (Part part : inOrder) {
             out.json().writeFieldName(part.name);
+            if (part.binding instanceof OfTable table) {
+                table.write(value, out);
+                continue;
+            }
+            Object content = get(part.field, value);
             if (content != null && part.refilled != null && ContainerKind.sortingOf(content) != part.order) {
                 throw new UnstorableException("each copy would have the order that the constructor without"
                                 + " parameters sets. Remove final (in Kotlin, use var), or use the same class and"
@@ -178,6 +189,17 @@ final class FieldsBinding extends Binding {
     @Override
     Object read(JsonNode json, BindingScope in) {
         require(json.isObject());
+        int known = 0;
+        for (Part part : inOrder) {
+            known += json.has(part.name) ? 1 : 0;
+        }
+        Map<String, JsonNode> unknown = known == json.size() ? Map.of() : unknownIn(json, in);
+        Object value = isRecord ? newRecord(json, in) : newObject(json, in);
+        in.loaded(this, value, unknown);
+        return value;
+    }
+
+    private Map<String, JsonNode> unknownIn(JsonNode json, BindingScope in) {
         Map<String, JsonNode> unknown = new LinkedHashMap<>();
         for (Iterator<String> fields = json.fieldNames(); fields.hasNext(); ) {
             String field = fields.next();
@@ -198,9 +220,7 @@ final class FieldsBinding extends Binding {
                 unknown.put(field, json.get(field));
             }
         }
-        Object value = isRecord ? newRecord(json, in) : newObject(json, in);
-        in.loaded(this, value, unknown);
-        return value;
+        return unknown;
     }
 
     /** A table has no default. If the JSON lacks it, it has the rows that the constructor puts. */
@@ -226,7 +246,7 @@ final class FieldsBinding extends Binding {
         List<Part> refills = new ArrayList<>();
         List<Runnable> views = new ArrayList<>();
         List<Object> refilledItems = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : inOrder) {
             JsonNode stored = stored(part, json, in);
             if (stored == null && factory.initializes && in.use != BindingScope.Use.COMMAND) {
                 continue;
@@ -235,8 +255,11 @@ final class FieldsBinding extends Binding {
                 continue;
             }
             Object value = valueOf(part, stored, in);
+            if (part.binding instanceof OfTable) {
+                continue;
+            }
             Object initial = Modifier.isFinal(part.field.getModifiers()) ? get(part.field, object) : null;
-            if (part.binding instanceof OfTable || (initial != null && isSame(part.binding, initial, value))) {
+            if (initial != null && isSame(part.binding, initial, value)) {
                 continue;
             } else if (isReadOnly(initial) && isReadOnly(value)) {
                 views.add(() -> {
@@ -249,7 +272,7 @@ final class FieldsBinding extends Binding {
                 set(part.field, object, value);
             }
         }
-        refills.sort(Comparator.comparingInt(Part::position));
+        refills.sort(BY_POSITION);
         for (Part part : refills) {
             try {
                 Object container = requireNonNull(get(part.field, object));
@@ -278,7 +301,7 @@ final class FieldsBinding extends Binding {
     private Object newRecord(JsonNode json, BindingScope in) {
         Object initial = factory.initializes ? factory.initial() : null;
         @Nullable Object[] components = new Object[parts.size()];
-        for (Part part : parts.values()) {
+        for (Part part : inOrder) {
             JsonNode stored = stored(part, json, in);
             if (initial != null && (stored == null || part.binding instanceof OfTable)) {
                 components[part.position] = get(part.field, initial);
@@ -287,7 +310,7 @@ final class FieldsBinding extends Binding {
             }
         }
         Object record = factory.create(components);
-        for (Part part : parts.values()) {
+        for (Part part : inOrder) {
             Object stored = components[part.position];
             if (stored != null
                     && isValue(part.binding)

@@ -65,11 +65,13 @@ public final class TableKey {
     }
 
     private final String form;
+    private final String signature;
     private final BiConsumer<Object, StringBuilder> writer;
     private final Function<CharBuffer, Object> reader;
 
     private TableKey(String form, BiConsumer<Object, StringBuilder> writer, Function<CharBuffer, Object> reader) {
         this.form = form;
+        this.signature = SIGNATURE_START + form;
         this.writer = writer;
         this.reader = reader;
     }
@@ -145,7 +147,7 @@ public final class TableKey {
 
     /** Returns a text that is equal for two types of keys if their stored forms are compatible. */
     public String signature() {
-        return SIGNATURE_START + form;
+        return signature;
     }
 
     /** Returns the stored form of a key. No stored key is the start of another one. */

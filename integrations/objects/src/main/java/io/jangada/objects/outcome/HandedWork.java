@@ -135,7 +135,12 @@ final class HandedWork {
 
     /** Records that the sessions have these commands. */
     void committed(List<BatchOutcome.Answer> answers) {
-        answers.forEach(answer -> ahead.remove(answer.name.session(), answer.name.sequence()));
+        for (int i = 0; i < answers.size(); i++) {
+            Name name = answers.get(i).name;
+            if (i + 1 == answers.size() || answers.get(i + 1).name.session() != name.session()) {
+                ahead.remove(name.session(), name.sequence());
+            }
+        }
     }
 
     /** Continues on the committed version. */

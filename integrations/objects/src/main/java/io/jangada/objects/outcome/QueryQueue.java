@@ -11,8 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,8 +35,15 @@ public final class QueryQueue {
     /** The data that a read of the node has seen. A later read has a higher number. */
     public record Reading(long number, TableSet data) {}
 
-    private record Task<Q extends @Nullable Object>(
-            Function<QueryCall, Q> query, CompletableFuture<Q> result, long deadlineNanos) {
+    private static final class Task<Q extends @Nullable Object> {
+        final CompletableFuture<Q> result = new CompletableFuture<>();
+        private final Function<QueryCall, Q> query;
+        private long deadlineNanos;
+
+        Task(Function<QueryCall, Q> query) {
+            this.query = query;
+        }
+
         Runnable run(QueryCall call) {
             try {
                 Q value = query.apply(call);
@@ -50,8 +58,9 @@ public final class QueryQueue {
     private final QueryMemory memory;
     private final Supplier<TableSet> current;
     private final Surroundings surroundings;
+    private final Executor workers;
     private final AtomicLong readings = new AtomicLong();
-    private final Set<Task<?>> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Task<?>> waiting = new LinkedHashSet<>();
     private final Map<Task<?>, QueryCall> running = new LinkedHashMap<>();
 
     /**
@@ -72,6 +81,7 @@ public final class QueryQueue {
         this.timeLimit = timeLimit;
         this.memory = new QueryMemory(limitBytes);
         this.surroundings = surroundings;
+        this.workers = new SparingExecutor(surroundings.threads(), surroundings.clock());
     }
 
     /** Returns a reading of the current data. Call it inside a read of the node, which gives the readings an order. */
@@ -87,28 +97,31 @@ public final class QueryQueue {
             return CompletableFuture.failedFuture(new OverloadedException("The open queries have more than "
                     + memory.limitBytes + " bytes of requests. Send fewer at once, or raise the heap size (-Xmx)"));
         }
-        CompletableFuture<Q> result = new CompletableFuture<>();
-        data.whenComplete((reading, failure) -> result.whenComplete((value, why) -> memory.release(bytes)))
-                .thenAccept(reading ->
-                        add(new Task<>(query, result, surroundings.clock().nanoTime() + timeLimit.toNanos()), reading))
-                .whenComplete((added, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
+        Task<Q> task = new Task<>(query);
+        data.whenComplete((reading, failure) -> {
+            if (failure == null) {
+                add(task, reading);
+            } else {
+                task.result.completeExceptionally(failure);
+            }
+            task.result.whenComplete((value, why) -> {
+                memory.release(bytes);
+                if (why != null) {
+                    stop(task);
+                }
+            });
+        });
+        return task.result;
     }
 
     private synchronized void add(Task<?> task, Reading reading) {
-        if (latest == null || reading.number > latest.number) {
+        if (task.result.isDone()) {
+            return;
+        } else if (latest == null || reading.number > latest.number) {
             latest = reading;
         }
+        task.deadlineNanos = surroundings.clock().nanoTime() + timeLimit.toNanos();
         waiting.add(task);
-        task.result.whenComplete((value, why) -> {
-            if (why != null) {
-                stop(task);
-            }
-        });
         schedule();
     }
 
@@ -129,7 +142,7 @@ public final class QueryQueue {
     private void schedule() {
         while (threads < MAX_THREADS && threads - running.size() < waiting.size()) {
             threads++;
-            surroundings.threads().execute(this::work);
+            workers.execute(this::runNext);
         }
         if (!sweeps && threads > 0) {
             sweeps = true;
@@ -137,30 +150,29 @@ public final class QueryQueue {
         }
     }
 
-    private void work() {
-        while (true) {
-            Task<?> task;
-            QueryCall call;
-            synchronized (this) {
-                if (waiting.isEmpty()) {
-                    threads--;
-                    return;
-                }
-                task = waiting.iterator().next();
-                call = new QueryCall(
-                        requireNonNull(latest).data, surroundings.clock().nanoTime(), memory);
-                stopWaiting(task);
-                running.put(task, call);
+    private void runNext() {
+        Task<?> task;
+        QueryCall call;
+        synchronized (this) {
+            if (waiting.isEmpty()) {
+                threads--;
+                return;
             }
-            Runnable completion = task.run(call);
-            call.end();
-            synchronized (this) {
-                if (running.remove(task) == null) {
-                    return;
-                }
-            }
-            completion.run();
+            task = waiting.getFirst();
+            call = new QueryCall(requireNonNull(latest).data, surroundings.clock().nanoTime(), memory);
+            stopWaiting(task);
+            running.put(task, call);
         }
+        Runnable completion = task.run(call);
+        call.end();
+        synchronized (this) {
+            if (running.remove(task) == null) {
+                return;
+            }
+            threads--;
+            schedule();
+        }
+        completion.run();
     }
 
     private void sweep() {

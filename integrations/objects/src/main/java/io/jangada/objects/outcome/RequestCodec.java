@@ -1,7 +1,6 @@
 package io.jangada.objects.outcome;
 
 import io.jangada.session.SessionCommand;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Writes and parses requests and replies. Each has a character for its format, a letter, and JSON or text. */
@@ -95,7 +94,7 @@ public final class RequestCodec {
             return true; // It manages the session, and has no request.
         } else if (letterAt(sessionCommand, start) != COMMAND && letterAt(sessionCommand, start) != PLAIN_COMMAND) {
             return false;
-        } else if (sessionCommand.length > start + HEADER_BYTES && sessionCommand[start + HEADER_BYTES] == IMPORT) {
+        } else if (sessionCommand.length == start + HEADER_BYTES || sessionCommand[start + HEADER_BYTES] != '[') {
             return false;
         }
         sessionCommand[start] = OutcomeMachine.FORMAT;
@@ -114,10 +113,10 @@ public final class RequestCodec {
     }
 
     private static byte[] framed(byte format, byte letter, byte[] body) {
-        return ByteBuffer.allocate(HEADER_BYTES + body.length)
-                .put(format)
-                .put(letter)
-                .put(body)
-                .array();
+        byte[] frame = new byte[HEADER_BYTES + body.length];
+        frame[0] = format;
+        frame[1] = letter;
+        System.arraycopy(body, 0, frame, HEADER_BYTES, body.length);
+        return frame;
     }
 }

@@ -62,7 +62,7 @@ public record RowMap(SharedTree<byte[]> rows, long bytes) {
 
     /** Returns the first row whose key is at least this number, or null. */
     Map.@Nullable Entry<String, byte[]> from(long number) {
-        return rows.at(rows.countBelow(keyOf(number)));
+        return rows.isEmpty() ? null : rows.at(rows.countBelow(keyOf(number)));
     }
 
     void writeTo(DataOutputStream out) throws IOException {

@@ -24,17 +24,67 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
     private static final int MAX_ITEMS = 32;
     private static final int MIN_ITEMS = MAX_ITEMS / 4;
 
+    /** The sorted keys of a node. Their first characters are also in numbers, so that a search loads few strings. */
+    private static final class Keys {
+        final String[] all;
+        private final long[] heads;
+
+        private Keys(String[] all, long[] heads) {
+            this.all = all;
+            this.heads = heads;
+        }
+
+        static Keys of(String... all) {
+            long[] heads = new long[all.length];
+            Arrays.setAll(heads, i -> headOf(all[i]));
+            return new Keys(all, heads);
+        }
+
+        /** Returns a number that is not lower for a higher key. */
+        static long headOf(String key) {
+            long head = 0;
+            int wide = 0;
+            for (int i = 0; i < Long.BYTES; i++) {
+                int next = i < key.length() ? key.charAt(i) : 0;
+                wide |= (0xFF - next) >> (Integer.SIZE - 1); // All ones from the first character above a byte.
+                head = (head << Byte.SIZE) | ((next | wide) & 0xFF);
+            }
+            return head + Long.MIN_VALUE;
+        }
+
+        /** Returns the position of a key, or the complement of the position at which it would be. */
+        int search(String key, long head) {
+            // Unlike a binary search, counting has no branch that the processor fails to predict.
+            int from = 0;
+            for (long each : heads) {
+                from += each < head ? 1 : 0;
+            }
+            int to = from;
+            while (to < heads.length && heads[to] == head) {
+                to++;
+            }
+            return to == from + 1 && all[from].equals(key) ? from : Arrays.binarySearch(all, from, to, key);
+        }
+
+        Keys with(int at, int removed, Keys added) {
+            long[] copy = Arrays.copyOf(heads, heads.length - removed + added.all.length);
+            System.arraycopy(added.heads, 0, copy, at, added.all.length);
+            System.arraycopy(heads, at + removed, copy, at + added.all.length, heads.length - at - removed);
+            return new Keys(spliced(all, at, removed, added.all), copy);
+        }
+    }
+
     /** A leaf has values as its items. An inner node has nodes, each with its lowest key. */
     private static final class Node {
-        static final Node EMPTY = new Node(new String[0], new Object[0], null);
+        static final Node EMPTY = new Node(Keys.of(), new Object[0], null);
 
-        final String[] keys;
+        final Keys keys;
         final Object[] items;
 
         /** For each child, the number of entries up to its end. Null in a leaf. */
         final int @Nullable [] ends;
 
-        Node(String[] keys, Object[] items, int @Nullable [] ends) {
+        Node(Keys keys, Object[] items, int @Nullable [] ends) {
             this.keys = keys;
             this.items = items;
             this.ends = ends;
@@ -46,14 +96,14 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
             for (int i = 0, size = 0; i < children.length; i++) {
                 Node child = (Node) children[i];
                 size += child.size();
-                keys[i] = child.keys[0];
+                keys[i] = child.keys.all[0];
                 ends[i] = size;
             }
-            return new Node(keys, children, ends);
+            return new Node(Keys.of(keys), children, ends);
         }
 
         int size() {
-            return countBefore(keys.length);
+            return countBefore(items.length);
         }
 
         int countBefore(int position) {
@@ -64,44 +114,27 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
             return (Node) items[position];
         }
 
-        /** Returns the position of a key, or the complement of the position at which it would be. */
-        int search(String key) {
-            int low = 0;
-            for (int high = keys.length; low < high; ) {
-                int middle = (low + high) >>> 1;
-                int order = keys[middle].compareTo(key);
-                if (order == 0) {
-                    return middle;
-                } else if (order < 0) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
-            }
-            return ~low;
-        }
-
-        int childFor(String key) {
-            int found = search(key);
+        int childFor(String key, long head) {
+            int found = keys.search(key, head);
             return found >= 0 ? found : Math.max(0, ~found - 1);
         }
 
         Node range(int from, int to) {
             Object[] part = Arrays.copyOfRange(items, from, to);
-            return ends == null ? new Node(Arrays.copyOfRange(keys, from, to), part, null) : above(part);
+            return ends == null ? new Node(Keys.of(Arrays.copyOfRange(keys.all, from, to)), part, null) : above(part);
         }
 
         /** Returns this node, or its halves if it is too large. */
         Object[] divided() {
-            int half = keys.length / 2;
-            return keys.length <= MAX_ITEMS
+            int half = items.length / 2;
+            return items.length <= MAX_ITEMS
                     ? new Object[] {this}
-                    : new Object[] {range(0, half), range(half, keys.length)};
+                    : new Object[] {range(0, half), range(half, items.length)};
         }
 
         Node followedBy(Node next) {
             Object[] all = spliced(items, items.length, 0, next.items);
-            return ends == null ? new Node(spliced(keys, keys.length, 0, next.keys), all, null) : above(all);
+            return ends == null ? new Node(keys.with(items.length, 0, next.keys), all, null) : above(all);
         }
     }
 
@@ -129,35 +162,35 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         return copy;
     }
 
-    private static Node changedLeaf(Node leaf, String key, @Nullable Object value) {
-        int at = leaf.search(key);
+    private static Node changedLeaf(Node leaf, String key, long head, @Nullable Object value) {
+        int at = leaf.keys.search(key, head);
         if (value == null) {
             return at < 0
                     ? leaf
-                    : new Node(spliced(leaf.keys, at, 1, Node.EMPTY.keys), spliced(leaf.items, at, 1, Node.EMPTY.items), null);
+                    : new Node(leaf.keys.with(at, 1, Node.EMPTY.keys), spliced(leaf.items, at, 1, Node.EMPTY.items), null);
         } else if (at >= 0) {
             return new Node(leaf.keys, replaced(leaf.items, at, value), null);
         }
         return new Node(
-                spliced(leaf.keys, ~at, 0, new String[] {key}), spliced(leaf.items, ~at, 0, new Object[] {value}), null);
+                leaf.keys.with(~at, 0, Keys.of(key)), spliced(leaf.items, ~at, 0, new Object[] {value}), null);
     }
 
     /** Returns the changed node, which can have one item too many or too few. */
-    private static Node changed(Node node, String key, @Nullable Object value) {
+    private static Node changed(Node node, String key, long head, @Nullable Object value) {
         int[] ends = node.ends;
         if (ends == null) {
-            return changedLeaf(node, key, value);
+            return changedLeaf(node, key, head, value);
         }
-        int at = node.childFor(key);
+        int at = node.childFor(key, head);
         Node before = node.child(at);
-        Node child = changed(before, key, value);
+        Node child = changed(before, key, head, value);
         if (child == before) {
             return node;
         } else if (child.keys == before.keys && child.ends == before.ends) {
             return new Node(node.keys, replaced(node.items, at, child), ends);
-        } else if (child.keys.length > MAX_ITEMS) {
+        } else if (child.items.length > MAX_ITEMS) {
             return Node.above(spliced(node.items, at, 1, child.divided()));
-        } else if (child.keys.length < MIN_ITEMS) {
+        } else if (child.items.length < MIN_ITEMS) {
             Node both = at == 0 ? child.followedBy(node.child(1)) : node.child(at - 1).followedBy(child);
             return Node.above(spliced(node.items, Math.max(0, at - 1), 2, both.divided()));
         }
@@ -165,27 +198,29 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         for (int i = at; i < shifted.length; i++) {
             shifted[i] += value == null ? -1 : 1;
         }
-        String[] keys = node.keys[at] == child.keys[0] ? node.keys : replaced(node.keys, at, child.keys[0]);
+        String lowest = child.keys.all[0];
+        Keys keys = node.keys.all[at] == lowest ? node.keys : node.keys.with(at, 1, Keys.of(lowest));
         return new Node(keys, replaced(node.items, at, child), shifted);
     }
 
     /** Returns a copy with this entry, or without the key if the value is null. */
     public SharedTree<V> with(String key, @Nullable V value) {
-        Node top = changed(root, key, value);
-        if (top.keys.length > MAX_ITEMS) {
+        Node top = changed(root, key, Keys.headOf(key), value);
+        if (top.items.length > MAX_ITEMS) {
             top = Node.above(top.divided());
         }
-        return top == root ? this : new SharedTree<>(top.ends != null && top.keys.length == 1 ? top.child(0) : top);
+        return top == root ? this : new SharedTree<>(top.ends != null && top.items.length == 1 ? top.child(0) : top);
     }
 
     @Override
     public @Nullable V get(@Nullable Object key) {
         String wanted = (String) requireNonNull(key);
+        long head = Keys.headOf(wanted);
         Node node = root;
         while (node.ends != null) {
-            node = node.child(node.childFor(wanted));
+            node = node.child(node.childFor(wanted, head));
         }
-        int at = node.search(wanted);
+        int at = node.keys.search(wanted, head);
         return at < 0 ? null : (V) node.items[at];
     }
 
@@ -230,6 +265,11 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
     }
 
     @Override
+    public boolean isEmpty() {
+        return root.items.length == 0;
+    }
+
+    @Override
     public boolean containsKey(@Nullable Object key) {
         return get(key) != null;
     }
@@ -241,14 +281,15 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
 
     /** Returns the number of keys below this one. */
     public int countBelow(String key) {
+        long head = Keys.headOf(key);
         int count = 0;
         Node node = root;
         while (node.ends != null) {
-            int at = node.childFor(key);
+            int at = node.childFor(key, head);
             count += node.countBefore(at);
             node = node.child(at);
         }
-        int at = node.search(key);
+        int at = node.keys.search(key, head);
         return count + (at < 0 ? ~at : at);
     }
 
@@ -265,7 +306,7 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
             rest -= node.countBefore(at);
             node = node.child(at);
         }
-        return Map.entry(node.keys[rest], (V) node.items[rest]);
+        return Map.entry(node.keys.all[rest], (V) node.items[rest]);
     }
 
     /** Returns the entry with the lowest key. The map must not be empty. */
@@ -317,11 +358,11 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         }
 
         boolean hasNext() {
-            return at < node.keys.length;
+            return at < node.items.length;
         }
 
         String key() {
-            return node.keys[at];
+            return node.keys.all[at];
         }
 
         Object item() {

@@ -53,20 +53,50 @@ public final class TableRows {
         NEXT_AFTER_CHANGE
     }
 
+    /** A row that exists as an object. Most calls never need the key of a row that they read. */
+    public final class Decoded {
+        public final String stored;
+
+        /** True if the row was put, and not only read. */
+        public final boolean isPut;
+
+        /** The stored row that the call has read under this key, or null. */
+        public final byte @Nullable [] bytes;
+
+        private final Object value;
+        private @Nullable Object key;
+
+        private Decoded(String stored, @Nullable Object key, Object value, byte @Nullable [] bytes) {
+            this.stored = stored;
+            this.isPut = key != null;
+            this.bytes = bytes;
+            this.value = value;
+            this.key = key;
+        }
+
+        public Object getKey() {
+            if (key == null) {
+                key = requireNonNull(source).keyOf(stored);
+            }
+            return key;
+        }
+
+        public Object getValue() {
+            return value;
+        }
+    }
+
     /** Gets each access after it has happened, with its key or an empty one. */
     public BiConsumer<Access, String> watcher = (access, key) -> {};
 
     /** The keys and values that may differ from the stored ones. */
-    public final Map<String, Map.Entry<Object, Object>> touched = new TreeMap<>();
-
-    /** The keys of the rows that were put, and not only read. */
-    public final Set<String> written = new HashSet<>();
+    public final Map<String, Decoded> touched = new TreeMap<>();
 
     /** The keys of removed rows. They may have been added again. */
     public final SortedSet<String> removed = new TreeSet<>();
 
     /** The keys that a query has read without their rows. Each counts once. */
-    private final Set<String> countedKeys = new HashSet<>();
+    private Set<String> countedKeys = Set.of();
 
     private SharedTree<byte[]> index = RowMap.EMPTY.rows();
     private @Nullable Source source;
@@ -122,7 +152,7 @@ public final class TableRows {
     }
 
     public synchronized Object keyOf(String stored) {
-        Map.Entry<Object, Object> row = touched.get(stored);
+        Decoded row = touched.get(stored);
         if (row != null) {
             return row.getKey();
         }
@@ -131,6 +161,7 @@ public final class TableRows {
         if (query != null && !countedKeys.contains(stored)) {
             long cost = (long) KEY_BYTES + stored.length();
             query.charge(cost);
+            countedKeys = countedKeys.isEmpty() ? new HashSet<>() : countedKeys;
             countedKeys.add(stored);
             query.freeAfterPage(cost, () -> releaseKey(stored));
         }
@@ -142,9 +173,10 @@ public final class TableRows {
     }
 
     public synchronized @Nullable Object get(String stored) {
-        byte[] bytes = index().get(stored);
+        charge(0);
         watcher.accept(Access.GET, stored);
-        Map.Entry<Object, Object> row = touched.get(stored);
+        Decoded row = touched.get(stored);
+        byte[] bytes = row == null ? index.get(stored) : null;
         if (row != null || bytes == null) {
             return row == null ? null : row.getValue();
         }
@@ -155,7 +187,7 @@ public final class TableRows {
         long cost = RowMap.decodedCostOf(stored, bytes);
         from.charge(cost);
         Object value = from.rowOf(stored, bytes);
-        touched.put(stored, Map.entry(from.keyOf(stored), value));
+        touched.put(stored, new Decoded(stored, null, value, bytes));
         changed(stored);
         QueryCall query = from.query();
         if (query != null) {
@@ -166,7 +198,7 @@ public final class TableRows {
 
     /** Removes a decoded row unless the query has changed it, and returns whether it did. */
     private synchronized boolean releaseRow(String stored) {
-        Map.Entry<Object, Object> row = touched.get(stored);
+        Decoded row = touched.get(stored);
         byte[] bytes = index.get(stored);
         if (row == null
                 || bytes == null
@@ -186,10 +218,10 @@ public final class TableRows {
     }
 
     public synchronized void put(String stored, Object key, Object value) {
-        charge(touched.containsKey(stored) ? 0 : RowMap.costOf(stored, NOT_ENCODED));
-        touched.put(stored, Map.entry(key, value));
-        written.add(stored);
-        boolean isNew = !index.containsKey(stored);
+        Decoded previous = touched.get(stored);
+        charge(previous != null ? 0 : RowMap.costOf(stored, NOT_ENCODED));
+        touched.put(stored, new Decoded(stored, key, value, previous == null ? null : previous.bytes));
+        boolean isNew = previous == null && !index.containsKey(stored);
         if (isNew) {
             index = index.with(stored, NOT_ENCODED);
         }

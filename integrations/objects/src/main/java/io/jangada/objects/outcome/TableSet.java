@@ -65,10 +65,17 @@ public record TableSet(SharedTree<RowMap> tables, long bytes) {
     /** Returns a copy with these changes. */
     public TableSet with(Collection<Change> changes) {
         TableSet result = this;
+        String name = null;
+        RowMap table = RowMap.EMPTY;
         for (Change change : changes) {
-            result = result.with(change.table, result.table(change.table).with(change.key, change.value));
+            if (!change.table.equals(name)) {
+                result = name == null ? result : result.with(name, table);
+                name = change.table;
+                table = result.table(name);
+            }
+            table = table.with(change.key, change.value);
         }
-        return result;
+        return name == null ? result : result.with(name, table);
     }
 
     TableSet with(String name, RowMap table) {

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
-    private static final int MAX_BATCH_COMMANDS = 256;
+    private static final int MAX_BATCH_COMMANDS = 512;
     private static final int MAX_BATCH_BYTES = 256 << 10;
-    private static final int MAX_IN_FLIGHT = 8;
+    private static final int MAX_IN_FLIGHT = 6;
 
     /** With this many outcomes in flight, only a full batch is proposed. */
     private static final int BUSY_IN_FLIGHT = 2;

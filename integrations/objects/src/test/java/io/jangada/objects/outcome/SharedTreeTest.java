@@ -11,6 +11,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class SharedTreeTest {
+    private static final List<String> PREFIXES =
+            List.of("", "\0", "a", "a\u00ff", "a\u00ff\u00ff", "a\u0100", "a\u0101", "b", "account-", "account");
+
     @Test
     void equalsATreeMapAndLeavesEarlierVersionsUnchanged() {
         Random random = new Random(1);
@@ -19,7 +22,7 @@ final class SharedTreeTest {
         for (int step = 0; step < 5_000; step++) {
             SharedTree<Integer> earlier = tree;
             List<Map.Entry<String, Integer>> entries = List.copyOf(new TreeMap<>(model).entrySet());
-            String key = Integer.toString(random.nextInt(100));
+            String key = PREFIXES.get(random.nextInt(PREFIXES.size())) + random.nextInt(12);
             Integer value = random.nextInt(5) < step / 500 % 5 ? null : step;
             tree = tree.with(key, value);
             model.compute(key, (any, old) -> value);
