@@ -5,6 +5,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.outcome.ChangeFeed;
+import io.jangada.objects.outcome.CommandCounters;
 import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.CommandRoute;
 import io.jangada.objects.outcome.EventPump;
@@ -65,6 +66,8 @@ final class ObjectMember<S> {
 
     private final SchemaKeeper keeper;
     private final List<ChangeFeed> feeds;
+    private final CommandCounters counters;
+    private final long startMillis;
 
     /** The schema of the latest snapshot that this class has requested, and the end of that snapshot. */
     private volatile RowMap snapshotSchema = RowMap.EMPTY;
@@ -82,6 +85,11 @@ final class ObjectMember<S> {
         this.machine = machine;
         this.setup = setup;
         this.surroundings = surroundings;
+        this.startMillis = surroundings.clock().epochMillis();
+        this.counters = new CommandCounters(
+                setup.model.commandNames,
+                surroundings.clock()::nanoTime,
+                setup.bounds.commandTime().toNanos());
         this.keeper = new SchemaKeeper(
                 node, machine, setup.model.release, new Parts(), services, surroundings, setup.bounds.stateBytes());
         this.feeds = setup.changes.stream()
@@ -218,6 +226,11 @@ final class ObjectMember<S> {
                 callbacks);
     }
 
+    ObjectStats stats() {
+        long nowMillis = surroundings.clock().epochMillis();
+        return ObjectStats.of(setup, machine.version(), counters, startMillis, nowMillis);
+    }
+
     RaftNode<SessionReply<byte[]>> node() {
         return node;
     }
@@ -227,7 +240,11 @@ final class ObjectMember<S> {
     }
 
     void requireOutside() {
-        if (CommandRun.isInCommand(setup.model)) {
+        requireOutside(setup.model);
+    }
+
+    static void requireOutside(ObjectModel<?> model) {
+        if (CommandRun.isInCommand(model)) {
             throw new IllegalStateException(
                     "A command cannot call its Replicated. Use the state, emit an event, or schedule a command");
         }
@@ -252,7 +269,11 @@ final class ObjectMember<S> {
     private final class Parts implements TransactionRunner.Program, SchemaKeeper.Member {
         @Override
         public CommandEffect run(byte[] request, UserCall call, long nowMillis) {
-            return CommandRun.run(setup.model, request, call, nowMillis, surroundings.random(), surroundings.clock()::nanoTime);
+            counters.started(request, call);
+            CommandEffect effect = CommandRun.run(
+                    setup.model, request, call, nowMillis, surroundings.random(), surroundings.clock()::nanoTime);
+            counters.ended(call, effect);
+            return effect;
         }
 
         @Override

@@ -22,6 +22,7 @@ import io.jangada.objects.outcome.UserCall;
 import io.jangada.objects.schema.Fit;
 import io.jangada.objects.schema.Release;
 import io.jangada.objects.schema.Step;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,6 +51,7 @@ final class ObjectModel<S> {
     final Binding.OfChoice events;
     final Bindings.OfState state;
     final Release release;
+    final List<String> commandNames = new ArrayList<>();
     private final RequestBindings queries;
     private final Supplier<? extends S> initial;
     private final List<DeclaredIndexes> indexes;
@@ -60,13 +62,15 @@ final class ObjectModel<S> {
             Collection<Class<?>> commands,
             Collection<Class<?>> queries,
             Collection<Class<?>> events,
+            Map<Class<?>, Binding> values,
             Evolution evolution) {
-        Bindings bindings = newBindings();
+        Bindings bindings = newBindings().withValues(values);
         S first = requireNonNull(initial.get(), "the initial state");
         S second = initial.get();
         this.initial = initial;
         this.state = bindings.ofState(initial);
         this.commands = new RequestBindings(bindings, Command.class, commands, first.getClass());
+        this.commands.requests.classes().forEach(each -> commandNames.add(bindings.nameOf(each)));
         this.queries = new RequestBindings(bindings, Query.class, queries, first.getClass());
         this.events = bindings.choice("event", events);
         if (first == second) {

@@ -9,6 +9,8 @@ import io.jangada.api.ReadLevel;
 import io.jangada.core.config.Limits;
 import io.jangada.objects.formatone.BackupConversion;
 import io.jangada.objects.formatone.MovingNode;
+import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.ValueBinding;
 import io.jangada.objects.outcome.ChangeFeed;
 import io.jangada.objects.outcome.GuardedTasks;
 import io.jangada.objects.outcome.OutcomeMachine;
@@ -118,6 +120,11 @@ public final class Replicated<S> implements AutoCloseable {
         return member.node();
     }
 
+    /** Returns the metrics of this member. It needs no quorum, and its time does not grow with the number of rows. */
+    public ObjectStats stats() {
+        return member.stats();
+    }
+
     /**
      * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing, its event is the
      * first. Events that are set aside for a release that knows their class are last.
@@ -171,6 +178,7 @@ public final class Replicated<S> implements AutoCloseable {
         private final List<Class<?>> commands = new ArrayList<>();
         private final List<Class<?>> queries = new ArrayList<>();
         private final List<Class<?>> events = new ArrayList<>();
+        private final Map<Class<?>, Binding> values = new LinkedHashMap<>();
         private OutboxListener<Object> listeners = (id, event) -> {};
 
         /** While a member installs a snapshot, it holds two states, the tail of the log, and as much to apply. */
@@ -200,6 +208,19 @@ public final class Replicated<S> implements AutoCloseable {
         /** Registers the classes of {@link Query} that remote clients use. */
         public Builder<S> queries(Class<?>... classes) {
             queries.addAll(List.of(classes));
+            return this;
+        }
+
+        /**
+         * Stores a class as a string, wherever it is the declared type in a row, a command, a query, a result or an
+         * event. It cannot be the key of a table. If a function throws an exception or returns null, or if the two do
+         * not restore an equal value, the command is rejected. The functions must be thread-safe, and never get null.
+         *
+         * @throws IllegalArgumentException if the class is registered twice, or has a fixed stored form, as an enum has
+         */
+        public <T> Builder<S> value(
+                Class<T> type, Function<? super T, String> format, Function<String, ? extends T> parse) {
+            ValueBinding.addTo(values, type, format, parse);
             return this;
         }
 
@@ -409,7 +430,7 @@ public final class Replicated<S> implements AutoCloseable {
         }
 
         ObjectMember.Setup<S> setup() {
-            ObjectModel<S> model = new ObjectModel<>(initialState, commands, queries, events, evolution);
+            ObjectModel<S> model = new ObjectModel<>(initialState, commands, queries, events, values, evolution);
             return new ObjectMember.Setup<>(
                     model,
                     model.ofEvents(listeners, delivers),

@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.json.UnstorableException;
+import io.jangada.objects.json.ValueBinding;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.remote.RemoteClient;
 import io.jangada.session.ResultCodec;
@@ -38,6 +40,7 @@ public final class ReplicatedClient<S> implements AutoCloseable {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final Map<Class<?>, RequestBindings> boundCommands = new ConcurrentHashMap<>();
     private final Map<Class<?>, RequestBindings> boundQueries = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Binding> values = new ConcurrentHashMap<>();
 
     private ReplicatedClient(RemoteClient<byte[]> remote) {
         this.remote = remote;
@@ -58,6 +61,18 @@ public final class ReplicatedClient<S> implements AutoCloseable {
                 RemoteClient.builder(addresses, ResultCodec.BYTES).options(SessionOptions.DEFAULT.withWaiting(true));
         settings.accept(builder);
         return new ReplicatedClient<>(builder.start());
+    }
+
+    /**
+     * Registers a value type, as {@link Replicated.Builder#value} does on the members, and returns this client. Call it
+     * before the first request that uses the class.
+     */
+    public <T> ReplicatedClient<S> value(
+            Class<T> type, Function<? super T, String> format, Function<String, ? extends T> parse) {
+        ValueBinding.addTo(values, type, format, parse);
+        boundCommands.clear();
+        boundQueries.clear();
+        return this;
     }
 
     /** Applies a command exactly once, as {@link Replicated#execute(Command)} does. */
@@ -119,8 +134,8 @@ public final class ReplicatedClient<S> implements AutoCloseable {
                         Bindings.classOf(request), type -> bind(type, isCommand ? Command.class : Query.class));
     }
 
-    private static RequestBindings bind(Class<?> request, Class<?> contract) {
-        Bindings bindings = ObjectModel.newBindings();
+    private RequestBindings bind(Class<?> request, Class<?> contract) {
+        Bindings bindings = ObjectModel.newBindings().withValues(values);
         RequestBindings codec = new RequestBindings(bindings, contract, List.of(request), null);
         bindings.requireNoProblems();
         return codec;

@@ -64,6 +64,12 @@ final class ObjectAutoConfiguration {
                 .start();
     }
 
+    @Bean
+    @ConditionalOnSingleCandidate(Replicated.class)
+    ObjectMeters jangadaObjectMetrics(Replicated<?> object) {
+        return new ObjectMeters(object);
+    }
+
     /** The object closes its node. */
     @Bean(destroyMethod = "")
     @ConditionalOnSingleCandidate(Replicated.class)

@@ -271,6 +271,15 @@ class ListedStarterTest {
                 assertThat(book.applyAsLong(1)).isEqualTo(before + 6);
                 assertThat(List.of(teller.events.take(), teller.events.take()))
                         .containsExactly(new Teller.Booked(before + 5), new Teller.Booked(before + 6));
+                SimpleMeterRegistry registry = new SimpleMeterRegistry();
+                running.getBean(ObjectMeters.class).bindTo(registry);
+                assertThat(registry.get("jangada.object.table.rows").gauge().value())
+                        .isEqualTo(1);
+                assertThat(registry.get("jangada.object.command.failures")
+                                .tag("command", "Book")
+                                .functionCounter()
+                                .count())
+                        .isEqualTo(1);
                 String change;
                 do {
                     change = teller.changes.take();

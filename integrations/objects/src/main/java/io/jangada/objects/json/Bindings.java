@@ -29,6 +29,8 @@ public final class Bindings {
     private static final List<Class<?>> CONTAINERS =
             List.of(Map.class, Collection.class, Optional.class, Map.Entry.class);
 
+    private static final String OR_VALUE = ", or register its class with value(type, format, parse)";
+
     /** Replaces the binding of a type that has a problem. */
     private static final Binding REFUSED = new Binding.OfChoice("value", Object.class);
 
@@ -42,6 +44,7 @@ public final class Bindings {
     private final Function<AnnotatedElement, @Nullable String> storedNames;
     private final Class<?> tableClass;
     private final Class<?> indexClass;
+    private final Map<Class<?>, Binding> values = new HashMap<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
     /** Includes unfinished bindings, so that a type can contain itself. */
@@ -53,6 +56,12 @@ public final class Bindings {
         this.storedNames = storedNames;
         this.tableClass = tableClass;
         this.indexClass = indexClass;
+    }
+
+    /** Adds {@linkplain ValueBinding value types}, before any other call. Returns this object. */
+    public Bindings withValues(Map<Class<?>, Binding> registered) {
+        values.putAll(registered);
+        return this;
     }
 
     /** Returns the class of a value. That of an enum value with a body is its enum. */
@@ -104,7 +113,18 @@ public final class Bindings {
 
     /** Returns the stored form of the keys of this class. */
     public TableKey keyOf(Class<?> type) {
+        refuseValueIn(type, new HashSet<>());
         return TableKey.of(type, this, 0);
+    }
+
+    /** A table also works without a builder, so it encodes its keys without the registered functions. */
+    private void refuseValueIn(Class<?> key, Set<Class<?>> visited) {
+        if (values.containsKey(key)) {
+            throw new UnstorableException(key.getName() + " is a value type, and cannot be the key of a Table or a part"
+                    + " of it. Use its string");
+        } else if (key.isRecord() && visited.add(key)) {
+            Stream.of(key.getRecordComponents()).forEach(each -> refuseValueIn(each.getType(), visited));
+        }
     }
 
     /** Returns the bindings of the objects that this function creates. */
@@ -203,7 +223,8 @@ public final class Bindings {
         return Objects.requireNonNullElse(storedNames.apply(field), field.getName());
     }
 
-    String nameOf(Class<?> type) {
+    /** Returns the stored name of a class. */
+    public String nameOf(Class<?> type) {
         return Objects.requireNonNullElse(storedNames.apply(type), type.getSimpleName());
     }
 
@@ -218,7 +239,7 @@ public final class Bindings {
     private Binding declared(JavaType reference, String path) {
         JavaType type = resolved(reference);
         Class<?> raw = type.getRawClass();
-        if (!raw.isSealed() || raw.isEnum() || raw.getName().startsWith("java.")) {
+        if (!raw.isSealed() || raw.isEnum() || raw.getName().startsWith("java.") || values.containsKey(raw)) {
             return exact(type, path);
         }
         Binding.OfChoice choice = new Binding.OfChoice("subtype of " + raw.getSimpleName(), raw);
@@ -251,7 +272,10 @@ public final class Bindings {
                 .filter(each -> each.isAssignableFrom(raw))
                 .findFirst()
                 .orElse(null);
-        if (scalar != null) {
+        Binding value = values.get(raw);
+        if (value != null) {
+            return value;
+        } else if (scalar != null) {
             return new Binding.OfScalar(scalar);
         } else if (raw.isEnum()) {
             return new Binding.OfEnum(raw, this);
@@ -285,7 +309,7 @@ public final class Bindings {
         Class<?> raw = type.getRawClass();
         requireOwnClass(raw);
         if (type.isAbstract()) {
-            throw new UnstorableException(raw.getName() + " has unknown subtypes. Declare it sealed");
+            throw new UnstorableException(raw.getName() + " has unknown subtypes. Declare it sealed" + OR_VALUE);
         }
         return new FieldsBinding(nameOf(raw), raw, new ObjectFactory(raw, initial));
     }
@@ -294,9 +318,9 @@ public final class Bindings {
         if (type.getName().startsWith("java.")) {
             String remedy = switch (type.getPackageName()) {
                 case "java.util.concurrent.atomic" -> "Use a plain field, because each command is atomic";
-                case "java.util.regex" -> "Store its text as a String";
+                case "java.util.regex" -> "Store its text as a String" + OR_VALUE;
                 case "java.util.function" -> "Use a sealed type with records, or onChange for a listener";
-                default -> "Use a String, a number, an enum, java.time, a record or a sealed type";
+                default -> "Use a String, a number, an enum, java.time, a record or a sealed type" + OR_VALUE;
             };
             throw new UnstorableException(type.getName() + " cannot be stored. " + remedy);
         } else if (type.isHidden()
@@ -333,7 +357,7 @@ public final class Bindings {
         Binding _ = at(path, () -> {
             if (Modifier.isTransient(field.getModifiers()) || field.isSynthetic()) {
                 throw new UnstorableException("a transient or captured field would be lost after each command. Use an"
-                        + " ordinary field, or keep it outside the state and update it with onChange");
+                        + " ordinary field, or keep it outside the state and update it with onChange" + OR_VALUE);
             }
             JavaType declared = resolved(TYPES.resolveMemberType(field.getGenericType(), owner.getBindings()));
             Binding content = rule.of(ObjectFactory.opened(field, owner.getRawClass()), declared, path);
