@@ -277,6 +277,11 @@ final class ObjectMember<S> {
         }
 
         @Override
+        public void rejected() {
+            counters.rejected();
+        }
+
+        @Override
         public boolean accepts(TableSet data) {
             return keeper.isSettled(data);
         }

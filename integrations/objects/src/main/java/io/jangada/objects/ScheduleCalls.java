@@ -35,10 +35,14 @@ final class ScheduleCalls {
         if (limit < 0) {
             throw new IllegalArgumentException("The limit is " + limit + "; it must not be negative");
         }
-        return query(member, callbacks, call -> call.data.table(TimerRows.BY_TIME).rows().keySet().stream()
+        return query(member, callbacks, call -> list(call, limit));
+    }
+
+    static List<ScheduledCommand> list(QueryCall call, int limit) {
+        return call.data.table(TimerRows.BY_TIME).rows().keySet().stream()
                 .limit(limit)
                 .map(key -> read(call, key.substring(Long.BYTES)).orElseThrow())
-                .toList());
+                .toList();
     }
 
     static CompletableFuture<Optional<ScheduledCommand>> find(ObjectMember<?> member, String name, Executor callbacks) {

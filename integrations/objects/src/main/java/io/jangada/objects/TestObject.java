@@ -128,6 +128,12 @@ public final class TestObject<S> {
         leader.advanceTo(leader.nowMillis() + duration.toMillis());
     }
 
+    /** Returns the scheduled commands and jobs, in the order in which they are due. */
+    public synchronized List<ScheduledCommand> scheduled() {
+        ObjectMember.requireOutside(model);
+        return leader.query(call -> ScheduleCalls.list(call, Integer.MAX_VALUE));
+    }
+
     /** Returns copies of the events that were emitted since the previous call, in their order. */
     public synchronized List<Object> takeEvents() {
         List<Object> taken = events.stream().map(model::eventOf).toList();

@@ -31,7 +31,7 @@ public final class CommandCounters {
     private final LongSupplier nanoTime;
     private final long limitNanos;
 
-    /** The counter of the latest run, or null if its request is no command. */
+    /** The counter of the latest run, or null if its request is no command or its failure is counted. */
     private @Nullable Counter latest;
 
     private @Nullable UserCall running;
@@ -73,11 +73,21 @@ public final class CommandCounters {
         }
     }
 
+    /** Counts the latest run as a failure, unless it is one already. */
+    public synchronized void rejected() {
+        if (latest != null) {
+            latest.failures++;
+            latest = null;
+        }
+    }
+
     private void end(boolean failed) {
         if (running != null && latest != null) {
             latest.runs++;
-            latest.failures += failed ? 1 : 0;
             latest.nanos += running.isAbandoned() ? limitNanos : nanoTime.getAsLong() - running.startNanos;
+            if (failed) {
+                rejected();
+            }
         }
         running = null;
     }

@@ -44,6 +44,9 @@ public final class TransactionRunner {
         default boolean accepts(TableSet data) {
             return true;
         }
+
+        /** Reports that the effect of the latest run exceeds a limit, and is discarded. */
+        default void rejected() {}
     }
 
     /** The time limit of a command, and the size up to which the state may grow. */
@@ -277,7 +280,11 @@ public final class TransactionRunner {
             return false;
         }
         running = null;
-        add(ended.work, limit.check(ended.work, effect, data));
+        CommandEffect checked = limit.check(ended.work, effect, data);
+        if (!checked.equals(effect)) {
+            program.rejected();
+        }
+        add(ended.work, checked);
         return true;
     }
 
@@ -302,6 +309,7 @@ public final class TransactionRunner {
         CommandEffect effect = completed(work, ran);
         long bytes = effect.size() > roomBytes ? exactSizeOf(effect) : effect.size();
         if (bytes > roomBytes) {
+            program.rejected();
             String reason = "Its changes, events and result have " + bytes + " bytes, and do not fit into one log entry."
                     + " Change fewer rows in one command, or raise maxCommandBytes, which is " + queue.maxEntryBytes;
             effect = completed(work, CommandEffect.rejected(reason).harming(Harm.MAY_STALL));

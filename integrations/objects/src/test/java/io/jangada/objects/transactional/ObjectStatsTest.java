@@ -98,6 +98,7 @@ final class ObjectStatsTest {
         notes.execute("key", new Add(1)).join();
         assertThat(failureOf(notes.execute(new Add(-1)))).hasMessageContaining("negative");
         assertThat(failureOf(notes.execute(new Add(2 << 20)))).hasMessageContaining("Divide it");
+        assertThat(failureOf(notes.execute(new Add(900_000)))).hasMessageContaining("maxStateBytes");
         notes.cancelScheduled("absent").join();
         try (ReplicatedClient<Notes> client = ReplicatedClient.start(servers)) {
             assertThat(failureOf(client.execute(new Stranger()))).hasMessageContaining("does not know");
@@ -108,7 +109,7 @@ final class ObjectStatsTest {
         GATE.release();
 
         assertThat(stats.commands()).containsOnlyKeys("A\"dd ✓", "Plan", "Hang", "(unregistered)");
-        assertThat(runsAndFailures(stats, "A\"dd ✓")).containsExactly(4L, 2L);
+        assertThat(runsAndFailures(stats, "A\"dd ✓")).containsExactly(5L, 3L);
         assertThat(runsAndFailures(stats, "(unregistered)")).containsExactly(1L, 1L);
         assertThat(stats.commands()).containsEntry("Hang", new ObjectStats.CommandRuns(1, 1, limit));
         notes.execute(new Plan(3_600)).join();

@@ -131,6 +131,7 @@ final class TestObjectTest {
                 .hasMessageContainingAll("\"tick\"", "IllegalStateException", "the club is broken");
         assertThat(club.now()).isEqualTo(start.plus(Duration.ofDays(1)));
         assertThatThrownBy(() -> club.advance(Duration.ofSeconds(1))).isInstanceOf(AssertionError.class);
+        assertThat(club.scheduled()).singleElement().matches(tick -> tick.failures() == 2);
 
         club.execute(new Daily(false));
         club.advance(Duration.ofSeconds(2));
