@@ -14,6 +14,7 @@ import io.jangada.objects.outcome.QueryCall;
 import io.jangada.objects.outcome.QueryQueue;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.RowMap;
+import io.jangada.objects.outcome.SharedReads;
 import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.TransactionRunner;
@@ -55,6 +56,8 @@ final class ObjectMember<S> {
     private final CommandRoute route;
     private final Proposer<byte[]> forClients;
     private final QueryQueue queries;
+    private final SharedReads<QueryQueue.Reading> linearizable =
+            new SharedReads<>(() -> readNode(ReadLevel.LINEARIZABLE));
     private final EventPump delivery;
     private final SessionKeeper callerSession;
 
@@ -197,11 +200,16 @@ final class ObjectMember<S> {
 
     /** Returns the data that this consistency selects. Queries get their data only here. */
     private CompletableFuture<QueryQueue.Reading> dataFor(ReadLevel level, boolean isRemote) {
-        return node.read(level, () -> queries.readingOf(machine.version().data()))
-                .thenCompose(reading -> keeper.isReadable(reading.data(), level.equals(ReadLevel.LINEARIZABLE))
+        boolean isLinearizable = level.equals(ReadLevel.LINEARIZABLE);
+        return (isLinearizable ? linearizable.read() : readNode(level))
+                .thenCompose(reading -> keeper.isReadable(reading.data(), isLinearizable)
                         ? CompletableFuture.completedFuture(reading)
                         : keeper.whenReadable(!isRemote, setup.options.deadline())
                                 .thenCompose(now -> dataFor(level, isRemote)));
+    }
+
+    private CompletableFuture<QueryQueue.Reading> readNode(ReadLevel level) {
+        return node.read(level, () -> queries.readingOf(machine.version().data()));
     }
 
     CompletableFuture<List<Replicated.PendingEvent>> pendingEvents(int limit, Executor callbacks) {

@@ -13,7 +13,8 @@ import java.util.Arrays;
  *   offset  size  field
  *        0     1  version, 1
  *        1     1  kind: 1 open, 2 execute, 3 keep alive, 4 close, 5 set limits
- *        2     8  the client's clock in milliseconds since 1970, 0 to {@link #MAX_NOW_MILLIS}
+ *        2     8  the client's clock in milliseconds since 1970, 0 to {@link #MAX_NOW_MILLIS}; 0 in a repetition
+ *                 of a command that may have run
  *   execute:
  *       10     8  session id, at least 1
  *       18     8  sequence, at least 1
