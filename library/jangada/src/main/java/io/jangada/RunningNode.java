@@ -80,7 +80,7 @@ final class RunningNode<R> extends ForwardingNode<R>
 
     @Override
     public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-        return node.link(receiver);
+        return new MemberLink(node.link(receiver), node.raftConfig());
     }
 
     @Override

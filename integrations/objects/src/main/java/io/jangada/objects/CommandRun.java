@@ -112,7 +112,8 @@ final class CommandRun<S> implements CommandContext {
     private CommandEffect runScheduled(byte[] request, TableSet data, LongSupplier nanoTime) throws Exception {
         byte[] stored = TimerRows.jsonAt(request, RequestCodec.HEADER_BYTES);
         JsonNode json = BindingScope.parse(stored, 0);
-        Object command = model.commands.read(json, model.release.forReading(data).ofCommand(json));
+        Object command =
+                model.commands.read(json, model.release.forReading(data).ofCommand(json));
         ObjectNode notes = TimerRows.notesOf(request);
         if (JobStep.isJob(notes)) {
             return new JobStep<>(this, (RowJob<S, ?, ?>) command, data).run(stored, notes, nanoTime);

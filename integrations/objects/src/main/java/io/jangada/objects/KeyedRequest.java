@@ -45,8 +45,8 @@ record KeyedRequest(String key, long lifetimeMillis) {
     /** Returns the JSON of a command with this key. */
     byte[] addTo(byte[] json) {
         requireValid();
-        byte[] items = TimerRows.bytesOf(
-                BindingScope.TREES.createArrayNode().add(key).add(lifetimeMillis));
+        byte[] items =
+                TimerRows.bytesOf(BindingScope.TREES.createArrayNode().add(key).add(lifetimeMillis));
         items[0] = ',';
         return ByteBuffer.allocate(json.length - 1 + items.length)
                 .put(json, 0, json.length - 1)

@@ -136,7 +136,14 @@ final class ObjectMember<S> {
         Observation _ = node.whileLeading(term -> {
             keeper.lead(term);
             TransactionRunner started = new TransactionRunner(
-                    term, node::groupTime, machine, route.queueOf(term.term()), new Parts(), setup.bounds, setup.options.deadline(), surroundings);
+                    term,
+                    node::groupTime,
+                    machine,
+                    route.queueOf(term.term()),
+                    new Parts(),
+                    setup.bounds,
+                    setup.options.deadline(),
+                    surroundings);
             runner = started;
             term.ended().thenRun(() -> runner = null);
             started.start();

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of one release. It runs queries on copies of the data. The constructor lists all problems of
- * the classes. Thread-safe.
+ * The classes of one release. It runs queries on copies of the data. The constructor lists all problems of the classes.
+ * Thread-safe.
  */
 final class ObjectModel<S> {
     /** The migrations and the declared defaults of a builder. */
@@ -189,7 +189,12 @@ final class ObjectModel<S> {
 
     S copyOf(UserCall call) {
         return new WorkingCopy<>(
-                        state, initial, indexes, call, release.forReading(call.data).ofState(), false)
+                        state,
+                        initial,
+                        indexes,
+                        call,
+                        release.forReading(call.data).ofState(),
+                        false)
                 .state;
     }
 

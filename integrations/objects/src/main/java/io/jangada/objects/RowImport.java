@@ -29,7 +29,8 @@ final class RowImport {
         boolean writes = json.path("writes").asBoolean();
         if (writes && !RequestCodec.admitsImports(call.data)) {
             return rejected("A member may run release 0.7.0. Upgrade and start all members");
-        } else if (json.path("schema").asInt() != Arrays.hashCode(call.data.table(TableSet.SCHEMA).rows().get(""))) {
+        } else if (json.path("schema").asInt()
+                != Arrays.hashCode(call.data.table(TableSet.SCHEMA).rows().get(""))) {
             return rejected("The schema has changed during the import. Check that the file fits the new one");
         }
         WorkingCopy<S> copy = model.copyToChange(call);
@@ -81,8 +82,8 @@ final class RowImport {
     /** Returns the row of the state with these fields replaced, as a command that does nothing would store it. */
     private static TableSet.Change stateWith(ObjectModel<?> model, ObjectNode fields, TableSet data)
             throws IOException {
-        ObjectNode state = (ObjectNode)
-                BindingScope.parse(requireNonNull(data.table(TableSet.ROOT).rows().get("")), 0);
+        ObjectNode state = (ObjectNode) BindingScope.parse(
+                requireNonNull(data.table(TableSet.ROOT).rows().get("")), 0);
         TableSet.Change given =
                 new TableSet.Change(TableSet.ROOT, "", BindingScope.TREES.writeValueAsBytes(state.setAll(fields)));
         return model.initialChanges(data.with(List.of(given))).stream()

@@ -23,8 +23,7 @@ final class SessionKeeper extends ReopeningSession<byte[]> {
     private final RaftNode<SessionReply<byte[]>> node;
     private final CommandRoute route;
 
-    SessionKeeper(
-            RaftNode<SessionReply<byte[]>> node, CommandRoute route, SessionOptions options, SessionClock clock) {
+    SessionKeeper(RaftNode<SessionReply<byte[]>> node, CommandRoute route, SessionOptions options, SessionClock clock) {
         super(options, clock, MAX_WAITING_BYTES);
         this.node = node;
         this.route = route;

@@ -120,12 +120,16 @@ public final class TableIndex<I, K, V> {
     }
 
     /**
-     * Returns all keys and rows that follow this value and key, in ascending order. Use it to continue the result of
-     * an earlier call. The row need not exist.
+     * Returns all keys and rows that follow this value and key, in ascending order. Use it to continue the result of an
+     * earlier call. The row need not exist.
      */
     public Stream<Map.Entry<K, V>> after(I value, K key) {
         IndexTree tree = tree();
-        return rows(tree, tree.countThrough(encode(value), Table.stored(key)), tree.keys().size(), false);
+        return rows(
+                tree,
+                tree.countThrough(encode(value), Table.stored(key)),
+                tree.keys().size(),
+                false);
     }
 
     private String encode(I value) {

@@ -201,7 +201,8 @@ final class WorkingCopy<S> {
                 int position = i;
                 TableIndex<?, ?, ?> index = (TableIndex<?, ?, ?>)
                         requireNonNull(Bindings.valueOf(declared.fields().get(i), state));
-                index.attach(declared.cache().rules.get(i), () -> storedIndexes().get(position));
+                index.attach(
+                        declared.cache().rules.get(i), () -> storedIndexes().get(position));
             }
         }
 

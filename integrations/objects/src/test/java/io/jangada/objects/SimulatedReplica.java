@@ -42,7 +42,7 @@ public final class SimulatedReplica<S> {
 
         @Override
         public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-            return node.link(receiver);
+            return new MemberLink(node.link(receiver), node.raftConfig());
         }
 
         @Override

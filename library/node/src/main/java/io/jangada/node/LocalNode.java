@@ -14,13 +14,13 @@ import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateComparison;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.GroupErrors;
-import io.jangada.api.internal.MemberLink;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.config.RaftConfig;
 import io.jangada.core.event.Event;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
@@ -406,9 +406,17 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         return future;
     }
 
-    /** Sets the receiver of messages from other members. It runs on the thread of the loop, and must not block. */
-    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-        return ProgramMessages.link(messages, inbox, config.raft(), receiver);
+    /**
+     * Sets the receiver of messages from the programs of other members, and returns the sender. Messages can be lost,
+     * repeated or late. The receiver runs on the thread of the loop, and must not block.
+     */
+    public BiConsumer<NodeId, byte[]> link(BiConsumer<NodeId, byte[]> receiver) {
+        return ProgramMessages.link(messages, inbox, raftConfig().limits().maxAppendBytes(), receiver);
+    }
+
+    /** Returns the settings of the protocol. */
+    public RaftConfig raftConfig() {
+        return config.raft();
     }
 
     @Override

@@ -159,7 +159,9 @@ public final class IndexCache {
                 if (failure != null && !before.get(i).failures().containsKey(key)) {
                     throw rule.failure(table.keys.decode(key), failure);
                 } else if (rule.isUnique()
-                        && !Objects.equals(after[i].entries().get(key), before.get(i).entries().get(key))
+                        && !Objects.equals(
+                                after[i].entries().get(key),
+                                before.get(i).entries().get(key))
                         && after[i].duplicatesOf(key) instanceof List<String> keys
                         && !keys.isEmpty()) {
                     Object value = rule.valueOf(rowOf(requireNonNull(change.value()), defaults));
@@ -178,7 +180,8 @@ public final class IndexCache {
             if (failure != null && selected.test(rule)) {
                 throw rule.failure(table.keys.decode(failure.getKey()), failure.getValue());
             }
-            List<String> keys = rule.isUnique() && selected.test(rule) ? trees.get(i).firstDuplicates() : List.of();
+            List<String> keys =
+                    rule.isUnique() && selected.test(rule) ? trees.get(i).firstDuplicates() : List.of();
             if (!keys.isEmpty()) {
                 Object value = rule.valueOf(rowOf(requireNonNull(rowsIn(data).get(keys.getFirst())), defaults));
                 throw duplicate(rule, keys, value, "Declare it with index, correct the rows, and then use unique");

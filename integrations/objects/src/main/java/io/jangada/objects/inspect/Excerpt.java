@@ -60,7 +60,8 @@ public record Excerpt(TableSet data, Map<String, Size> sizes) {
         List<String> named = new ArrayList<>();
         request.path("keys").forEach(key -> named.add(key.asText()));
         Stream<String> keys = Stream.concat(
-                named.stream(), table.keySet().stream().limit(request.path("first").asInt()));
+                named.stream(),
+                table.keySet().stream().limit(request.path("first").asInt()));
         long[] total = {0};
         keys.filter(table::containsKey).forEach(key -> {
             total[0] += RowMap.costOf(key, table.get(key));
@@ -80,11 +81,14 @@ public record Excerpt(TableSet data, Map<String, Size> sizes) {
     static Excerpt read(JsonNode reply) throws IOException {
         Map<String, Size> sizes = new HashMap<>();
         for (JsonNode size : reply.path("sizes")) {
-            sizes.put(size.get(0).asText(), new Size(size.get(1).asLong(), size.get(2).asLong()));
+            sizes.put(
+                    size.get(0).asText(),
+                    new Size(size.get(1).asLong(), size.get(2).asLong()));
         }
         List<TableSet.Change> rows = new ArrayList<>();
         for (JsonNode row : reply.path("rows")) {
-            rows.add(new TableSet.Change(row.get(0).asText(), row.get(1).asText(), row.get(2).binaryValue()));
+            rows.add(new TableSet.Change(
+                    row.get(0).asText(), row.get(1).asText(), row.get(2).binaryValue()));
         }
         return new Excerpt(TableSet.EMPTY.with(rows), sizes);
     }

@@ -133,6 +133,9 @@ record ImportFile(RowLines lines, List<Line> rows) {
                     .addRawValue(new RawValue(new String(requireNonNull(line.row.value()), UTF_8)));
         }
         byte[] json = STRICT.writeValueAsBytes(request);
-        return ByteBuffer.allocate(1 + json.length).put(RequestCodec.IMPORT).put(json).array();
+        return ByteBuffer.allocate(1 + json.length)
+                .put(RequestCodec.IMPORT)
+                .put(json)
+                .array();
     }
 }

@@ -169,11 +169,13 @@ public abstract sealed class ObjectInspection {
             if (!lines.hasSchema() && !keys.isEmpty()) {
                 throw new UnstorableException("The data has " + RowLines.NEEDS_SCHEMA + "get the rows");
             }
-            TableSet data = fetch(member, Excerpt.request(RowLines.PREFIX + table, first, keys)).data();
+            TableSet data = fetch(member, Excerpt.request(RowLines.PREFIX + table, first, keys))
+                    .data();
             if (!data.table(TableSet.SCHEMA).hasSameRows(head.data().table(TableSet.SCHEMA))) {
                 throw new UnstorableException("The schema has changed during the command. Repeat it");
             }
-            for (Map.Entry<String, byte[]> row : data.table(RowLines.PREFIX + table).rows().entrySet()) {
+            for (Map.Entry<String, byte[]> row :
+                    data.table(RowLines.PREFIX + table).rows().entrySet()) {
                 visitor.visit(table, row.getKey(), row.getValue());
             }
         }

@@ -90,7 +90,8 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             }
             return items;
         }
-        boolean hasNames = PlainScalar.of(type.get(1).asText()) != null || kindOf(type.get(1)).equals("enum");
+        boolean hasNames = PlainScalar.of(type.get(1).asText()) != null
+                || kindOf(type.get(1)).equals("enum");
         for (int i = 1; i < stored.size(); i += 2) {
             hasNames &= !stored.get(i).isNull();
         }
@@ -110,7 +111,8 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
     /** Returns the stored form of a plain value. Fails with its path if it does not fit the type. */
     JsonNode stored(JsonNode type, JsonNode plain, String path) {
         PlainScalar scalar = PlainScalar.of(type.asText());
-        if (path.length() > MAX_DEPTH && path.chars().filter(each -> each == '/').count() >= MAX_DEPTH) {
+        if (path.length() > MAX_DEPTH
+                && path.chars().filter(each -> each == '/').count() >= MAX_DEPTH) {
             throw new UnstorableException("it is nested more than " + MAX_DEPTH + " levels deep. Divide it").in(path);
         } else if (type.path(0).asText().equals("Optional")) {
             String kind = kinds.path(path).asText();
@@ -216,7 +218,8 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             name = name.equals("LIST_OF") && hasNull ? "STREAM_LIST" : LARGER.getOrDefault(name, name);
         }
         String base = name.replaceFirst("^FROZEN_(?=SET$|MAP$)", "");
-        boolean exists = Stream.of(ContainerKind.values()).anyMatch(kind -> kind.name().equals(base));
+        boolean exists =
+                Stream.of(ContainerKind.values()).anyMatch(kind -> kind.name().equals(base));
         // A field that is declared as a Collection has the family List, and can hold a set.
         boolean fits = family.equals("List")
                 ? !base.contains("MAP") && !base.equals("ENTRY") && !base.equals("OPTIONAL")

@@ -54,7 +54,10 @@ final class RowLines {
     }
 
     private JsonNode typeOf(String field) {
-        return layout.path("classes").path(layout.path("type").asText()).path("members").path(field);
+        return layout.path("classes")
+                .path(layout.path("type").asText())
+                .path("members")
+                .path(field);
     }
 
     List<String> tables() {
@@ -90,16 +93,15 @@ final class RowLines {
 
     JsonNode plainKey(String table, String stored) {
         return keyReaders
-                .computeIfAbsent(table, any -> TableKey.jsonReader(state.get(table).asText()))
+                .computeIfAbsent(
+                        table, any -> TableKey.jsonReader(state.get(table).asText()))
                 .apply(stored);
     }
 
     /** Returns the key in an argument, which is JSON only if the keys are records. */
     JsonNode keyIn(String table, String argument) {
         try {
-            return keyType(table).startsWith("(")
-                    ? BindingScope.TREES.readTree(argument)
-                    : TextNode.valueOf(argument);
+            return keyType(table).startsWith("(") ? BindingScope.TREES.readTree(argument) : TextNode.valueOf(argument);
         } catch (IOException e) {
             throw PlainScalar.mismatch(TextNode.valueOf(argument), "a JSON object with " + keyType(table), e)
                     .in("key");
@@ -120,7 +122,11 @@ final class RowLines {
     }
 
     byte[] stateLine() throws IOException {
-        return line(state.objectNode(), "state", layout.path("type"), state.deepCopy().without(tables()));
+        return line(
+                state.objectNode(),
+                "state",
+                layout.path("type"),
+                state.deepCopy().without(tables()));
     }
 
     byte[] rowLine(String table, String key, byte[] row) throws IOException {

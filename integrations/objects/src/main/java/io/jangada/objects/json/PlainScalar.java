@@ -39,9 +39,8 @@ public final class PlainScalar {
     }
 
     private static Optional<PlainScalar> find(String name) {
-        Class<?> type = name.startsWith("java.")
-                ? Class.forName(Object.class.getModule(), name)
-                : Class.forPrimitiveName(name);
+        Class<?> type =
+                name.startsWith("java.") ? Class.forName(Object.class.getModule(), name) : Class.forPrimitiveName(name);
         return Optional.ofNullable(type).map(Scalar::of).map(PlainScalar::new);
     }
 

@@ -34,7 +34,8 @@ final class HandedRequest {
         /** Returns the id of the command among all work of the leader. */
         String id() {
             ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Long.BYTES);
-            return new String(bytes.put((byte) 'S').putLong(session).putLong(sequence).array(), StandardCharsets.ISO_8859_1);
+            return new String(
+                    bytes.put((byte) 'S').putLong(session).putLong(sequence).array(), StandardCharsets.ISO_8859_1);
         }
 
         static Name of(String id) {

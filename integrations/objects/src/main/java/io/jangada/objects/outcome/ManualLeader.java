@@ -148,7 +148,9 @@ public final class ManualLeader {
     }
 
     private static JsonNode noteOf(byte @Nullable [] timer, String note) {
-        return timer == null ? MissingNode.getInstance() : TimerRows.notesOf(timer).path(note);
+        return timer == null
+                ? MissingNode.getInstance()
+                : TimerRows.notesOf(timer).path(note);
     }
 
     private final class Parts
@@ -195,7 +197,8 @@ public final class ManualLeader {
             CompletableFuture<SessionReply<byte[]>> committed = new CompletableFuture<>();
             tasks.add(() -> {
                 SessionReply<byte[]> reply = apply(outcome);
-                apply(OutcomeMachine.numbered(OutcomeMachine.DELIVERED, machine.version().events.last()));
+                apply(OutcomeMachine.numbered(
+                        OutcomeMachine.DELIVERED, machine.version().events.last()));
                 committed.complete(reply);
             });
             return committed;

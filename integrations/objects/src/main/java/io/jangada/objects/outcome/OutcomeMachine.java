@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of a replicated object. It is a function of bytes, and runs no code of the user.
  *
- * <p>A request only gets a number, which its session stores: when the log has the request, or with its outcome if it was
- * {@linkplain CommandRoute handed} to the leader. The entries of the leader need no session, because a repetition has
- * no effect.
+ * <p>A request only gets a number, which its session stores: when the log has the request, or with its outcome if it
+ * was {@linkplain CommandRoute handed} to the leader. The entries of the leader need no session, because a repetition
+ * has no effect.
  */
 public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> {
     /** The first byte of requests and of the leader's entries. The commands of sessions start with another one. */

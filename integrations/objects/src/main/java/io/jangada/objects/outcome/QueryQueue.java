@@ -159,7 +159,8 @@ public final class QueryQueue {
                 return;
             }
             task = waiting.getFirst();
-            call = new QueryCall(requireNonNull(latest).data, surroundings.clock().nanoTime(), memory);
+            call = new QueryCall(
+                    requireNonNull(latest).data, surroundings.clock().nanoTime(), memory);
             stopWaiting(task);
             running.put(task, call);
         }

@@ -167,12 +167,12 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         if (value == null) {
             return at < 0
                     ? leaf
-                    : new Node(leaf.keys.with(at, 1, Node.EMPTY.keys), spliced(leaf.items, at, 1, Node.EMPTY.items), null);
+                    : new Node(
+                            leaf.keys.with(at, 1, Node.EMPTY.keys), spliced(leaf.items, at, 1, Node.EMPTY.items), null);
         } else if (at >= 0) {
             return new Node(leaf.keys, replaced(leaf.items, at, value), null);
         }
-        return new Node(
-                leaf.keys.with(~at, 0, Keys.of(key)), spliced(leaf.items, ~at, 0, new Object[] {value}), null);
+        return new Node(leaf.keys.with(~at, 0, Keys.of(key)), spliced(leaf.items, ~at, 0, new Object[] {value}), null);
     }
 
     /** Returns the changed node, which can have one item too many or too few. */
@@ -191,7 +191,9 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
         } else if (child.items.length > MAX_ITEMS) {
             return Node.above(spliced(node.items, at, 1, child.divided()));
         } else if (child.items.length < MIN_ITEMS) {
-            Node both = at == 0 ? child.followedBy(node.child(1)) : node.child(at - 1).followedBy(child);
+            Node both = at == 0
+                    ? child.followedBy(node.child(1))
+                    : node.child(at - 1).followedBy(child);
             return Node.above(spliced(node.items, Math.max(0, at - 1), 2, both.divided()));
         }
         int[] shifted = ends.clone();
@@ -215,6 +217,11 @@ public final class SharedTree<V> extends AbstractMap<String, V> {
     @Override
     public @Nullable V get(@Nullable Object key) {
         String wanted = (String) requireNonNull(key);
+        if (root.ends == null && root.items.length <= MIN_ITEMS) {
+            // Each command looks up several tables by their names, and most lookups are in such a small map.
+            int at = Arrays.asList(root.keys.all).indexOf(wanted);
+            return at < 0 ? null : (V) root.items[at];
+        }
         long head = Keys.headOf(wanted);
         Node node = root;
         while (node.ends != null) {

@@ -290,7 +290,10 @@ public final class TransactionRunner {
 
     /** Returns the room for effects in one entry. */
     private long roomBytes() {
-        return queue.maxEntryBytes - BatchOutcome.EMPTY_BYTES - StateLimit.CHANGE_BYTES - 3L * inherited.running().length();
+        return queue.maxEntryBytes
+                - BatchOutcome.EMPTY_BYTES
+                - StateLimit.CHANGE_BYTES
+                - 3L * inherited.running().length();
     }
 
     /** Returns the whole effect of a command, with the changes of its timer or announcement. */
@@ -310,7 +313,8 @@ public final class TransactionRunner {
         long bytes = effect.size() > roomBytes ? exactSizeOf(effect) : effect.size();
         if (bytes > roomBytes) {
             program.rejected();
-            String reason = "Its changes, events and result have " + bytes + " bytes, and do not fit into one log entry."
+            String reason = "Its changes, events and result have " + bytes
+                    + " bytes, and do not fit into one log entry."
                     + " Change fewer rows in one command, or raise maxCommandBytes, which is " + queue.maxEntryBytes;
             effect = completed(work, CommandEffect.rejected(reason).harming(Harm.MAY_STALL));
         }

@@ -162,7 +162,9 @@ final class RowJobTest {
         bank.execute(new Open(0, 100, 0)).join();
         bank.execute(new Break(40)).join();
         bank.execute(new Charge()).join();
-        until(() -> bank.runScheduled("Charge").join() && job(bank).rowsDone() == 40 && job(bank).failures() > 0);
+        until(() -> bank.runScheduled("Charge").join()
+                && job(bank).rowsDone() == 40
+                && job(bank).failures() > 0);
         return bank;
     }
 

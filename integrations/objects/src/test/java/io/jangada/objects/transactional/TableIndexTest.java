@@ -280,8 +280,7 @@ final class TableIndexTest {
         earlier.execute(new Put(3, "ana", "Atlantis")).join();
 
         Replicated<Shop> shop = group.start(0, indexed());
-        assertThat(shop.read(state -> keys(state.byEmail.find("ana"))).join())
-                .containsExactly(1L, 2L, 3L);
+        assertThat(shop.read(state -> keys(state.byEmail.find("ana"))).join()).containsExactly(1L, 2L, 3L);
         assertThat(failureOf(shop.read(state -> state.byEmail.get("ana")))).hasMessageContaining("rows 1 and 2");
         assertThat(failureOf(shop.read(state -> state.byCity.count("a")))).hasMessageContaining("row 2");
         assertThat(failureOf(shop.execute(new Put(4, "ana", "a")))).hasMessageContaining("unique");
@@ -298,11 +297,8 @@ final class TableIndexTest {
         assertThatThrownBy(() -> group.start(0, merging)).hasMessageContaining("rows 1 and 2");
 
         Replicated<Shop> shop = group.start(
-                0,
-                indexed()
-                        .migration("mark", steps -> steps.convert("User.email", String.class, old -> old + "@")));
-        assertThat(shop.read(state -> keys(state.byEmail.find("bo@"))).join())
-                .containsExactly(2L);
+                0, indexed().migration("mark", steps -> steps.convert("User.email", String.class, old -> old + "@")));
+        assertThat(shop.read(state -> keys(state.byEmail.find("bo@"))).join()).containsExactly(2L);
         assertThat(failureOf(shop.execute(new Put(4, "ana@", "a")))).hasMessageContaining("rows 1 and 4");
     }
 
@@ -331,7 +327,8 @@ final class TableIndexTest {
     }
 
     private static <S> void assertRefused(Supplier<S> state, String... parts) {
-        assertThatThrownBy(() -> ObjectSchema.of(Replicated.transactional(state))).hasMessageContainingAll(parts);
+        assertThatThrownBy(() -> ObjectSchema.of(Replicated.transactional(state)))
+                .hasMessageContainingAll(parts);
     }
 
     @Test

@@ -179,9 +179,7 @@ final class ValueTypesTest {
                 .read(user -> user.language)
                 .join();
 
-        assertThatThrownBy(() -> start(withLocale())
-                        .read(user -> user.language)
-                        .join())
+        assertThatThrownBy(() -> start(withLocale()).read(user -> user.language).join())
                 .hasMessageContaining("change \"pt_BR\" to \"und\"");
 
         Replicated.Builder<WithLocale> migrating = withLocale()

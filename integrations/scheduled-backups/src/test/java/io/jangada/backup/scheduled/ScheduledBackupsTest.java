@@ -143,7 +143,8 @@ final class ScheduledBackupsTest {
     /** Runs the schedule of a leader until it has a backup for this hour, and has applied the retention. */
     private void backUp(RaftNode<String> leader, int hour, int keep) throws IOException {
         try (ScheduledBackups backups = ScheduledBackups.start(new At(leader, hour), url(), HOUR, keep)) {
-            until(() -> backups.lastSuccess().isPresent() || backups.lastFailure().isPresent());
+            until(() ->
+                    backups.lastSuccess().isPresent() || backups.lastFailure().isPresent());
             assertThat(backups.lastFailure()).isEmpty();
         }
     }
@@ -268,8 +269,7 @@ final class ScheduledBackupsTest {
     @Test
     void theGroupsOfAHostShareAUrl() throws Exception {
         RaftHost host = rig.start(rig.host(1));
-        RaftNode<String> first =
-                RealRig.group(host, new GroupId(7), new Word()).start();
+        RaftNode<String> first = RealRig.group(host, new GroupId(7), new Word()).start();
         backUp(first, 0, 1);
         backUp(RealRig.group(host, new GroupId(8), new Word()).start(), 1, 1);
         try (var hidden = ScheduledBackups.start(new ForwardingNode<>(first) {}, url(), HOUR, 1)) {

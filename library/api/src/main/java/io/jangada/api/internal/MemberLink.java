@@ -2,15 +2,19 @@ package io.jangada.api.internal;
 
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.NodeId;
+import java.util.function.BiConsumer;
 
-/** Carries messages between the programs of the members, such as requests for the leader's instance. Thread-safe. */
-public interface MemberLink {
+/**
+ * Carries messages between the programs of the members, such as requests for the leader's instance. Thread-safe.
+ *
+ * @param config the settings with which the node has started
+ */
+public record MemberLink(BiConsumer<NodeId, byte[]> sender, RaftConfig config) {
     /**
      * Sends a message of about the size of a command at most. It can be lost, repeated or late, and a member of release
      * 0.7.0 ignores it. The caller limits its messages in flight. Do not modify the array after this call.
      */
-    void send(NodeId member, byte[] message);
-
-    /** Returns the settings with which the node has started. */
-    RaftConfig config();
+    public void send(NodeId member, byte[] message) {
+        sender.accept(member, message);
+    }
 }

@@ -1,7 +1,5 @@
 package io.jangada.node.leadership;
 
-import io.jangada.api.internal.MemberLink;
-import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
 import io.jangada.node.duty.Duty;
@@ -12,15 +10,15 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Passes the messages of a {@link MemberLink} to the program. Only for the thread of the loop. */
+/** Passes the messages of other members to the program. Only for the thread of the loop. */
 public final class ProgramMessages implements Duty {
     private BiConsumer<NodeId, byte[]> receiver = (member, message) -> {};
 
     /** Registers the receiver, and returns the sending side. Thread-safe. */
-    public static MemberLink link(
-            Supplier<ProgramMessages> duty, Inbox<?> inbox, RaftConfig config, BiConsumer<NodeId, byte[]> receiver) {
+    public static BiConsumer<NodeId, byte[]> link(
+            Supplier<ProgramMessages> duty, Inbox<?> inbox, int maxBytes, BiConsumer<NodeId, byte[]> receiver) {
         inbox.run(turn -> duty.get().receiver = receiver);
-        return new Sender(inbox, config);
+        return new Sender(inbox, maxBytes);
     }
 
     @Override
@@ -31,24 +29,22 @@ public final class ProgramMessages implements Duty {
     }
 
     /** Joins the consecutive messages for one member that arrive before the next turn of the loop. */
-    private static final class Sender implements MemberLink {
+    private static final class Sender implements BiConsumer<NodeId, byte[]> {
         private final Inbox<?> inbox;
-        private final RaftConfig config;
+        private final int maxBytes;
         private NodeId addressee = NodeId.NONE;
         private List<byte[]> batch = List.of();
         private long batchBytes;
 
-        Sender(Inbox<?> inbox, RaftConfig config) {
+        Sender(Inbox<?> inbox, int maxBytes) {
             this.inbox = inbox;
-            this.config = config;
+            this.maxBytes = maxBytes;
         }
 
         @Override
-        public synchronized void send(NodeId member, byte[] message) {
+        public synchronized void accept(NodeId member, byte[] message) {
             batchBytes += Integer.BYTES + message.length;
-            if (!member.equals(addressee)
-                    || batch.size() == Notice.MAX_COUNT
-                    || batchBytes > config.limits().maxAppendBytes()) {
+            if (!member.equals(addressee) || batch.size() == Notice.MAX_COUNT || batchBytes > maxBytes) {
                 List<byte[]> next = new ArrayList<>();
                 addressee = member;
                 batch = next;
@@ -64,11 +60,6 @@ public final class ProgramMessages implements Duty {
                 batch = List.of();
             }
             return messages;
-        }
-
-        @Override
-        public RaftConfig config() {
-            return config;
         }
     }
 }
