@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +43,22 @@ final class BankHistory {
     /** Futures and listeners would swallow an exception. */
     final List<String> violations = new ArrayList<>();
 
+    /** For each leadership in the order of their starts, whether its member still acts as the leader. */
+    final List<BooleanSupplier> leaderships = new ArrayList<>();
+
+    /** The tokens of the runs after which a fault has hit their leader at once. */
+    final Map<Long, TransactionRun.Fault> endangered = new HashMap<>();
+
+    /** The orders with a run that has ended with a duplicate in the unique index. */
+    final Set<Long> duplicates = new HashSet<>();
+
+    /** The balances that listeners for rows have seen. */
+    final Set<Map.Entry<String, Long>> staleRows = new HashSet<>();
+
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<Operation<Optional<Order>, Object>> operations = new ArrayList<>();
     private final Map<Long, Long> invoked = new HashMap<>();
-    private final Map<Long, BankProcess> callers = new HashMap<>();
+    private final Map<Long, Object> callers = new HashMap<>();
     private final Map<Long, Receipt> results = new LinkedHashMap<>();
     private final Set<Long> withoutEffect = new HashSet<>();
     private final List<View> staleViews = new ArrayList<>();
@@ -79,8 +92,15 @@ final class BankHistory {
         return attempt(attempts.size());
     }
 
-    void called(BankProcess caller, Order order, CompletableFuture<Receipt> result) {
-        callers.put(order.id(), caller);
+    /** Records a call. If its caller is null, it can take effect after later calls. */
+    void called(@Nullable Object caller, Order order, CompletableFuture<Receipt> result) {
+        if (caller != null) {
+            callers.put(order.id(), caller);
+        }
+        // The latest leadership lasts until the next one starts, because a caller cannot notice its end earlier.
+        long endedBefore = leaderships.subList(0, leaderships.size() - 1).stream()
+                .filter(leads -> !leads.getAsBoolean())
+                .count();
         long start = ++clock;
         invoked.put(order.id(), start);
         result.whenComplete((receipt, failure) -> {
@@ -90,8 +110,20 @@ final class BankHistory {
             } else {
                 seen.add(failure.getClass().getSimpleName());
                 failed(order, start, failure);
+                if (order.ending() == Ending.ENDS_JVM && attemptsOf(order).count() == 2) {
+                    seen.add("caller survives two JVMs");
+                }
+                if (String.valueOf(failure.getMessage()).contains("Two leaders have stopped")) {
+                    blamed(order, leaderships.size() - 1 - endedBefore);
+                }
             }
         });
+    }
+
+    private void blamed(Order order, long endedLeaderships) {
+        // A member cannot know which leader had the earlier attempt of a remote client, so it counts that as one.
+        int needed = callers.get(order.id()) instanceof BankClient ? 1 : 2;
+        require(endedLeaderships >= needed, order + " is rejected after " + endedLeaderships + " leaderships");
     }
 
     private void failed(Order order, long start, Throwable failure) {
@@ -125,6 +157,8 @@ final class BankHistory {
             return endings.contains(Ending.HANGS) || endings.contains(Ending.SLOW) ? "time" : null;
         } else if (message.contains("do not fit")) {
             return endings.contains(Ending.TOO_LARGE) ? "size" : null;
+        } else if (message.contains("is unique")) {
+            return duplicates.contains(order.id()) ? "duplicate" : null;
         } else if (message.contains("String")) {
             return endings.contains(Ending.UNSTORABLE) ? "unstorable" : null;
         }
@@ -179,7 +213,7 @@ final class BankHistory {
     List<Map<String, Long>> replay(List<Receipt> journal) {
         List<Map<String, Long>> states = new ArrayList<>(List.of(MODEL.initial()));
         Set<Long> orders = new HashSet<>();
-        Map<BankProcess, Long> latestCalls = new HashMap<>();
+        Map<Object, Long> latestCalls = new HashMap<>();
         for (Receipt receipt : journal) {
             Attempt attempt = attempt(receipt.token());
             Map<String, Long> before = states.get(states.size() - 1);
@@ -193,7 +227,7 @@ final class BankHistory {
                 throw new AssertionError(attempt + " cannot give " + receipt + " in " + before);
             }
             long id = attempt.order().id();
-            BankProcess caller = callers.get(id);
+            Object caller = callers.get(id);
             if (caller != null && latestCalls.merge(caller, id, Math::max) != id) {
                 throw new AssertionError("a command has taken effect after a later call of its member: " + attempt);
             }
@@ -238,8 +272,20 @@ final class BankHistory {
                 throw new AssertionError("a member has shown data that was never committed: " + view);
             }
         }
+        states.forEach(state -> staleRows.removeIf(row -> BankModel.valueOf(state, row.getKey()) == row.getValue()));
+        assertThat(staleRows).as("the rows that were never committed").isEmpty();
+        journal.forEach(receipt -> endangered.remove(receipt.token()));
+        endangered.values().forEach(fault -> seen.add("outcome lost in " + fault));
         CheckResult result = new LinearizabilityChecker<>(MODEL).check(operations);
         assertThat(result.linearizable()).as("%s", result.explanation()).isTrue();
+    }
+
+    /** Returns the names of the scheduled commands that always throw an exception. */
+    List<String> throwingTimers(List<Receipt> journal) {
+        return journal.stream()
+                .filter(each -> attempt(each.token()).order().use() == BankProgram.TimerUse.SCHEDULE_THROWING)
+                .map(each -> "throwing " + each.token())
+                .toList();
     }
 
     private void note(Order order, Receipt receipt, Map<String, Long> before) {
@@ -248,6 +294,9 @@ final class BankHistory {
         }
         if (!receipt.second() && before.containsKey(BankReleases.ADDED + "code " + order.to())) {
             seen.add("rollback with added fields");
+        }
+        if (order.id() < 0 && attemptsOf(order).anyMatch(each -> each.ending() == Ending.THROWS)) {
+            seen.add("timer after an exception");
         }
         if (attemptsOf(order).filter(each -> each.ending().canCommit()).count() > 1) {
             seen.add("runs with different results");

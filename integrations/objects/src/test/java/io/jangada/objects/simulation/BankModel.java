@@ -9,6 +9,7 @@ import io.jangada.testkit.history.Model;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
     private static final String HIDDEN = "hidden ";
 
     private static final String TIME = HIDDEN + "time";
+    private static final String TOKEN = HIDDEN + "token";
     private static final String TIMER = HIDDEN + "timer ";
     private static final String DUE = HIDDEN + "due ";
 
@@ -38,8 +40,8 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
         }
     }
 
-    /** The exception of a command that would have had this position. */
-    record Thrown(long position) {}
+    /** The exception of a command that has run on the outcome with this token. */
+    record Thrown(long previousToken) {}
 
     static long valueOf(Map<String, Long> state, String key) {
         return state.getOrDefault(key, 0L);
@@ -47,6 +49,11 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
 
     static boolean hasTimer(Map<String, Long> state, int timer) {
         return state.containsKey(TIMER + timer);
+    }
+
+    private static boolean hasPin(Map<String, Long> state, int account, long token) {
+        Long card = state.get("card " + account);
+        return card != null && BankReleases.pinOf(card) == BankReleases.pinOf(token);
     }
 
     @Override
@@ -69,7 +76,7 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
                     ? state
                     : null;
         }
-        return new Thrown(next).equals(output) ? state : null;
+        return new Thrown(valueOf(state, TOKEN)).equals(output) ? state : null;
     }
 
     private static @Nullable Map<String, Long> after(Map<String, Long> before, Order order, Receipt receipt) {
@@ -79,6 +86,7 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
         state.put(POSITION, receipt.position());
         state.put("text", (long) BankProgram.textLengthOf(token));
         state.put(TIME, receipt.millis());
+        state.put(TOKEN, token);
         state.merge("cents " + order.from(), (long) -BankProgram.centsOf(token), Long::sum);
         legal &= state.merge("cents " + order.to(), (long) BankProgram.centsOf(token), Long::sum) == receipt.balance();
         if (receipt.second()) {
@@ -86,6 +94,11 @@ final class BankModel implements Model<Map<String, Long>, Optional<Order>, Objec
             state.merge(ADDED + "bookings " + order.to(), 1L, Long::sum);
         }
         boolean removes = BankProgram.removesCard(token);
+        // The second release lacks the unique index, so the first one can meet duplicates, but must not add one.
+        legal &= removes
+                || receipt.second()
+                || hasPin(before, order.to(), token)
+                || IntStream.range(0, BankProgram.ACCOUNTS).noneMatch(other -> hasPin(before, other, token));
         state.put("card " + order.to(), removes ? 0 : token);
         if (removes || receipt.second()) {
             state.put(ADDED + "code " + order.to(), removes ? 0 : -token);

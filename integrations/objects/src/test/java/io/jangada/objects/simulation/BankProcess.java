@@ -1,5 +1,6 @@
 package io.jangada.objects.simulation;
 
+import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;
@@ -37,9 +38,8 @@ final class BankProcess {
     private static final long COMMAND_NANOS = 500 * MILLI;
     private static final long DEADLINE_NANOS = 4 * SECOND;
 
-    /** A scheduled command that throws an exception would be removed without a trace. */
     private static final List<Ending> TIMER_ENDINGS =
-            List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE, Ending.THROWS_ERROR);
+            List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE, Ending.THROWS, Ending.THROWS_ERROR);
 
     /** The data folder of a member, and the membership with which it starts. */
     record Folder(NodeId id, VirtualNode disk, Membership first) {}
@@ -69,8 +69,10 @@ final class BankProcess {
         Surroundings surroundings = new Surroundings(
                 process, task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
         NodeConfig config = config();
-        replica =
-                new SimulatedReplica<>(builder(), machine -> folder.disk.start(process, config, machine), surroundings);
+        replica = new SimulatedReplica<>(
+                builder(second), machine -> folder.disk.start(process, config, machine), surroundings);
+        Observation _ = replica.node()
+                .whileLeading(term -> history.leaderships.add(() -> process.isAlive() && term.isActive()));
     }
 
     private NodeConfig config() {
@@ -89,8 +91,8 @@ final class BankProcess {
                 .withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
     }
 
-    private Replicated.Builder<Ledger> builder() {
-        Replicated.Builder<Ledger> builder = second
+    Replicated.Builder<Ledger> builder(boolean ofSecond) {
+        Replicated.Builder<Ledger> builder = ofSecond
                 ? Replicated.<Ledger>transactional(BankReleases.Second.Bank::new)
                         .added("Card.code", 0L)
                         .commands(BankProgram.Tag.class)
@@ -99,13 +101,20 @@ final class BankProcess {
         if (random.chance(0.3)) {
             builder.onChange(bank -> history.sawStale(View.of(bank)));
         }
-        return builder.commands(BankProgram.Book.class)
+        return builder.commands(BankProgram.Book.class, BankServices.Open.class, BankServices.Pay.class)
+                .commands(BankServices.Tick.class, BankServices.Start.class, BankServices.Count.class)
+                .keyLifetime(Duration.ofMillis(run.services.keyMillis))
                 .onEvent(BankProgram.Booked.class, this::deliver)
                 .onEvent(BankProgram.Oversized.class, this::deliver)
-                .onRowChange(Ledger::accounts, (key, row) -> cache.put("cents " + key, row == null ? 0 : row.cents()))
+                .onRowChange(Ledger::accounts, (key, row) -> rowChanged("cents " + key, row == null ? 0 : row.cents()))
                 .commandTimeLimit(Duration.ofNanos(COMMAND_NANOS))
                 .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1))
                         .withDeadline(Duration.ofNanos(DEADLINE_NANOS)));
+    }
+
+    private void rowChanged(String key, long cents) {
+        cache.put(key, cents);
+        history.staleRows.add(Map.entry(key, cents));
     }
 
     private void deliver(long id, BankProgram.Notice notice) throws IOException {
@@ -136,10 +145,12 @@ final class BankProcess {
     /** Reads the state, and then tries to change it. */
     CompletableFuture<View> read(ReadLevel level, boolean hangs) {
         CompletableFuture<View> result = replica.read(level, bank -> {
+            history.require(bank.indexesAgree(), "an index differs from its table in a query");
             View view = View.of(bank);
             bank.add(0, 1);
             bank.removeCard(1);
             bank.nextPosition();
+            history.require(bank.indexesAgree(), "an index lacks the changes of its query");
             if (hangs) {
                 run.threads.block(process, 2 * DEADLINE_NANOS);
             }
@@ -164,7 +175,25 @@ final class BankProcess {
         }
 
         @Override
-        void end(Attempt attempt) {
+        long serve(BankServices.Kind kind) {
+            long token = run.services.nextToken();
+            if (run.hasFaults() && random.chance(0.08)) {
+                history.seen.add(kind + " throws");
+                throw new IllegalStateException("The service has failed");
+            } else if (run.hasFaults() && random.chance(0.2)) {
+                run.threads.block(process, random.exponential(10 * MILLI));
+            }
+            run.mayEndLeadership(BankProcess.this);
+            return token;
+        }
+
+        @Override
+        void end(Attempt attempt, Ledger bank) {
+            // The other runs leave the indexes behind their tables.
+            history.require(attempt.token() % 2 == 0 || bank.indexesAgree(), "an index is wrong in " + attempt);
+            if (bank.hasDuplicate()) {
+                history.duplicates.add(attempt.order().id());
+            }
             switch (attempt.ending()) {
                 case SLOW ->
                     run.threads.block(process, random.between(0, random.chance(0.5) ? 30 * MILLI : COMMAND_NANOS));
@@ -174,6 +203,10 @@ final class BankProcess {
                     run.threads.block(process, 0);
                 }
                 default -> {}
+            }
+            TransactionRun.Fault fault = run.mayEndLeadership(BankProcess.this);
+            if (fault != null && attempt.ending() == Ending.RETURNS && !bank.hasDuplicate()) {
+                history.endangered.put(attempt.token(), fault);
             }
         }
     }

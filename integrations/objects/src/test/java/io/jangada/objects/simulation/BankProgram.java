@@ -74,8 +74,11 @@ final class BankProgram {
 
         abstract Attempt begin(Order order);
 
-        /** Blocks or ends the process, if the ending demands it. */
-        abstract void end(Attempt attempt);
+        /** Checks the copy of the state, and blocks or ends the process if the ending demands it. */
+        abstract void end(Attempt attempt, Ledger bank);
+
+        /** Returns the token for an effect of {@link BankServices}. It can block, or throw an exception. */
+        abstract long serve(BankServices.Kind kind);
     }
 
     record Book(Order order) implements Command<Ledger, Receipt> {
@@ -135,15 +138,21 @@ final class BankProgram {
         Receipt receipt = new Receipt(
                 bank.nextPosition(), token, bank.isSecond(), context.now().toEpochMilli(), balance, cancelled);
         bank.journal().put(receipt.position, receipt);
-        outside.end(attempt);
+        outside.end(attempt, bank);
         switch (attempt.ending) {
-            case THROWS -> throw new IllegalStateException(token + " " + receipt.position);
-            case THROWS_ERROR -> throw new StackOverflowError(token + " " + receipt.position);
+            case THROWS -> throw new IllegalStateException(token + " " + previousToken(bank));
+            case THROWS_ERROR -> throw new StackOverflowError(token + " " + previousToken(bank));
             case UNSTORABLE -> context.emit("No listener has this class");
             case TOO_LARGE -> context.emit(new Oversized("x".repeat(ENTRY_BYTES)));
             default -> {}
         }
         return receipt;
+    }
+
+    /** Identifies the state on which a run has started. */
+    private static long previousToken(Ledger bank) {
+        Receipt previous = bank.journal().get(bank.journal().size() - 1L);
+        return previous == null ? 0 : previous.token;
     }
 
     private static void schedule(Order order, long token, boolean second, CommandContext context) {
@@ -157,7 +166,7 @@ final class BankProgram {
                 !throwing && order.id > 0 && token % 4 == 0 ? TimerUse.SCHEDULE : TimerUse.NONE,
                 order.timer,
                 order.delayMillis);
-        // A command that throws is removed without a trace, so the model could not predict the result of cancel.
+        // A command that always throws must stay, so no other one may replace it.
         String name = throwing ? "throwing " + token : "timer " + order.timer;
         context.schedule(name, context.now().plusMillis(order.delayMillis), later.command());
     }

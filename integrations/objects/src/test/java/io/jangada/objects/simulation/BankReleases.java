@@ -1,10 +1,17 @@
 package io.jangada.objects.simulation;
 
 import io.jangada.objects.Table;
+import io.jangada.objects.TableIndex;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** Two releases of the state. The second widens two numbers, and adds a table and a field to each class. */
+/**
+ * Two releases of the state. The second widens two numbers, adds a table and a field to each class, and lacks the
+ * indexes.
+ */
 final class BankReleases {
     /** Starts the keys of a view that only the second release knows. */
     static final String ADDED = "added ";
@@ -23,6 +30,20 @@ final class BankReleases {
 
         Map<Integer, ? extends Account> accounts();
 
+        Map<Integer, BankServices.Audit> audits();
+
+        Map<Integer, Boolean> items();
+
+        /** Returns whether lookups in the indexes equal scans of their tables. */
+        default boolean indexesAgree() {
+            return true;
+        }
+
+        /** Returns whether a scan finds two cards with one value of the unique index. */
+        default boolean hasDuplicate() {
+            return false;
+        }
+
         long nextPosition();
 
         /** Changes a row in place, and returns the balance. */
@@ -39,11 +60,31 @@ final class BankReleases {
         Map<String, Long> view();
     }
 
+    /** The tables of {@link BankServices}. */
+    abstract static class Services implements Ledger {
+        final Map<Integer, BankServices.Audit> audits = new Table<>();
+        final Map<Integer, Boolean> items = new Table<>();
+
+        @Override
+        public Map<Integer, BankServices.Audit> audits() {
+            return audits;
+        }
+
+        @Override
+        public Map<Integer, Boolean> items() {
+            return items;
+        }
+    }
+
     static final class First {
         private First() {}
 
         static final class Balance implements Account {
             int cents;
+
+            long group() {
+                return Math.floorMod(cents, 3);
+            }
 
             @Override
             public long cents() {
@@ -53,14 +94,30 @@ final class BankReleases {
 
         static final class Card {
             long token;
+
+            long pin() {
+                return pinOf(token);
+            }
         }
 
-        static final class Bank implements Ledger {
+        static final class Bank extends Services {
             final Map<Long, BankProgram.Receipt> journal = new Table<>();
-            final Map<Integer, First.Balance> accounts = new Table<>();
-            final Map<Integer, First.Card> cards = new Table<>();
+            final Table<Integer, First.Balance> accounts = new Table<>();
+            final Table<Integer, First.Card> cards = new Table<>();
+            final TableIndex<Long, Integer, First.Balance> byGroup = accounts.index(First.Balance::group);
+            final TableIndex<Long, Integer, First.Card> byPin = cards.unique(First.Card::pin);
             int position;
             String text = "";
+
+            @Override
+            public boolean indexesAgree() {
+                return agree(byGroup, accounts, First.Balance::group) && agree(byPin, cards, First.Card::pin);
+            }
+
+            @Override
+            public boolean hasDuplicate() {
+                return cards.values().stream().map(First.Card::pin).distinct().count() < cards.size();
+            }
 
             @Override
             public boolean isSecond() {
@@ -126,7 +183,7 @@ final class BankReleases {
 
         record Card(long token, long code) {}
 
-        static final class Bank implements Ledger {
+        static final class Bank extends Services {
             final Map<Long, BankProgram.Receipt> journal = new Table<>();
             final Map<Integer, Second.Balance> accounts = new Table<>();
             final Map<Integer, Second.Card> cards = new Table<>();
@@ -200,6 +257,23 @@ final class BankReleases {
                 return withoutZeros(view);
             }
         }
+    }
+
+    /** Returns the value of a card in the unique index. */
+    static long pinOf(long token) {
+        return token * token % 37;
+    }
+
+    /** The lookups come first, because an index treats the rows that its call has read differently. */
+    private static <V> boolean agree(
+            TableIndex<Long, Integer, V> index, Map<Integer, V> rows, Function<V, Long> value) {
+        int count = index.count(1L);
+        List<Integer> found = index.range(null, null).map(Map.Entry::getKey).toList();
+        List<Integer> scanned = rows.keySet().stream()
+                .sorted(Comparator.comparing(key -> value.apply(rows.get(key))))
+                .toList();
+        return found.equals(scanned)
+                && count == rows.values().stream().filter(row -> value.apply(row) == 1).count();
     }
 
     private static Map<String, Long> commonView(long position, String text, Map<Integer, ? extends Account> accounts) {

@@ -13,11 +13,14 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.objects.ScheduledCommand;
+import io.jangada.objects.SimulatedClient;
 import io.jangada.objects.simulation.BankProcess.Folder;
 import io.jangada.objects.simulation.BankProgram.Ending;
 import io.jangada.objects.simulation.BankProgram.Order;
 import io.jangada.objects.simulation.BankProgram.Receipt;
 import io.jangada.objects.simulation.BankProgram.TimerUse;
+import io.jangada.objects.simulation.BankServices.Audit;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
 import io.jangada.testkit.check.Digest;
@@ -35,8 +38,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One seed: bursts of calls with faults, then the recovery of the group, and the checks of {@link BankHistory}. */
 final class TransactionRun {
@@ -56,6 +61,7 @@ final class TransactionRun {
         SLOW_LINK,
         PAUSE,
         STEP_DOWN,
+        TRANSFER,
         CLOCK_JUMP,
         SHORT_SESSIONS,
         REFUSED_TAGS,
@@ -67,15 +73,18 @@ final class TransactionRun {
     final BankHistory history = new BankHistory();
     final SimRandom random;
     final WrongClock wrongClock;
+    final ServiceHistory services;
+    final VirtualNetwork network;
 
     /** The unusual endings of this seed. */
     final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
 
     private final List<Fault> faults = new ArrayList<>(List.of(Fault.OTHER_RELEASE, Fault.SLOW_LINK));
     private final SimRandom pipelines;
-    private final VirtualNetwork network;
+    private final List<BankClient> clients = new ArrayList<>();
     private final List<BankProcess> members = new ArrayList<>();
     private boolean hasFaults = true;
+    private long leadershipsToEnd;
     private long lastOrder;
     private int lastId;
 
@@ -83,6 +92,7 @@ final class TransactionRun {
         random = new SimRandom(seed);
         wrongClock = new WrongClock(time, random.fork("clocks"), history.seen);
         pipelines = random.fork("pipelines");
+        services = new ServiceHistory(history, random.pick(List.of(500, 3_000)));
         network = new VirtualNetwork(time, random, random.pick(List.of(MILLI, 5 * MILLI, 15 * MILLI)));
         network.observe(message -> {
             if (message instanceof SnapshotRequest) {
@@ -92,7 +102,7 @@ final class TransactionRun {
         Stream.of(Fault.values()).filter(any -> random.chance(0.6)).forEach(faults::add);
         Stream.of(Ending.values())
                 .filter(each -> !each.canCommit() && each != Ending.VARIES)
-                .filter(each -> random.chance(each == Ending.ENDS_JVM ? 0.2 : 0.7))
+                .filter(each -> random.chance(each == Ending.ENDS_JVM ? 0.25 : 0.7))
                 .forEach(endings::add);
     }
 
@@ -135,15 +145,27 @@ final class TransactionRun {
         members.forEach(each -> retry("the time", () -> each.replica.node().groupTime()));
         // Sessions keep the order after the leader has learned the releases of all members.
         threads.runUntil(() -> false, SECOND);
+        retry("the services", () -> anyMember().replica.execute(new BankServices.Open()));
+        Stream.of(false, true)
+                .filter(any -> random.chance(0.6))
+                .forEach(isOld -> clients.add(new BankClient(this, isOld)));
+    }
+
+    BankProcess anyMember() {
+        return random.pick(members);
     }
 
     private void disturb() {
         network.startFaults();
+        leadershipsToEnd = random.between(0, 4);
         long atNanos = 0;
         for (int burst = 0; burst < BURSTS; burst++) {
             long spreadNanos = random.pick(List.of(MILLI, 30 * MILLI, 200 * MILLI));
             for (long left = random.between(1, 10); left > 0; left--) {
                 time.after(atNanos + random.exponential(spreadNanos), () -> call(random.pick(members)));
+            }
+            for (long left = random.between(0, 2); left > 0; left--) {
+                time.after(atNanos + random.exponential(spreadNanos), () -> callService(anyMember()));
             }
             if (pipelines.chance(0.25)) {
                 pipeline(atNanos);
@@ -155,24 +177,55 @@ final class TransactionRun {
             wrongClock.jumpAround(atNanos);
             atNanos += random.exponential(600 * MILLI);
         }
+        if (endings.contains(Ending.ENDS_JVM)) {
+            time.after(random.between(0, atNanos), () -> submit(anyMember(), Ending.ENDS_JVM));
+        }
         threads.runUntil(() -> false, atNanos + SECOND / 2);
     }
 
-    /** Lets one member call at short intervals without waiting, for about as long as a fault lasts. */
+    /** Lets one member or client call at short intervals without waiting, for about as long as a fault lasts. */
     private void pipeline(long startNanos) {
-        int slot = pipelines.below(members.size());
+        int slot = pipelines.below(members.size() + clients.size());
         long atNanos = startNanos;
         for (int left = PIPELINED_CALLS; left > 0; left--) {
             time.after(atNanos, () -> {
-                BankProcess member = members.get(slot);
-                member.process.run(() -> {
-                    if (hasFaults) {
-                        member.execute(order(false, Ending.RETURNS, TimerUse.NONE));
-                    }
-                });
+                if (slot < members.size()) {
+                    BankProcess member = members.get(slot);
+                    whileFaults(member, () -> member.execute(plainOrder()));
+                } else if (hasFaults) {
+                    clients.get(slot - members.size()).execute(plainOrder());
+                }
             });
             atNanos += pipelines.exponential(100 * MILLI);
         }
+    }
+
+    /** Makes no call after the faults, because it could come after the last read of the journal. */
+    private void whileFaults(BankProcess member, Runnable call) {
+        member.process.run(() -> {
+            if (hasFaults) {
+                call.run();
+            }
+        });
+    }
+
+    private void callService(BankProcess member) {
+        whileFaults(member, () -> {
+            BankServices.Pay pay = new BankServices.Pay("key " + random.below(2), random.chance(0.8) ? 1 : 2);
+            if (random.chance(0.15)) {
+                member.replica.execute(new BankServices.Start("job " + ++lastOrder));
+            } else if (random.chance(0.05)) {
+                member.replica.execute(new BankServices.Open());
+            } else if (!clients.isEmpty() && random.chance(0.3)) {
+                services.called(pay, random.pick(clients).execute(pay.key(), pay));
+            } else {
+                services.called(pay, member.replica.execute(pay.key(), pay));
+            }
+        });
+    }
+
+    private Order plainOrder() {
+        return order(false, Ending.RETURNS, TimerUse.NONE);
     }
 
     private Order order(boolean tags, Ending ending, TimerUse use) {
@@ -188,19 +241,23 @@ final class TransactionRun {
     }
 
     private void call(BankProcess member) {
-        member.process.run(() -> {
-            if (!hasFaults) {
-                return; // A straggler could come after the last read of the journal.
-            } else if (random.chance(0.2)) {
-                member.read(random.chance(0.6) ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL, random.chance(0.1));
-                return;
-            }
-            Ending ending = random.chance(0.6) ? Ending.RETURNS : Ending.VARIES;
+        if (random.chance(0.2)) {
+            ReadLevel level = random.chance(0.6) ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL;
+            whileFaults(member, () -> member.read(level, random.chance(0.1)));
+        } else {
+            Ending usual = random.chance(0.6) ? Ending.RETURNS : Ending.VARIES;
+            submit(member, random.chance(0.1) ? random.pick(endings) : usual);
+        }
+    }
+
+    private void submit(BankProcess member, Ending ending) {
+        whileFaults(member, () -> {
             Order order = order(
                     member.second && random.chance(0.2),
-                    random.chance(0.1) ? random.pick(endings) : ending,
+                    ending,
                     random.chance(0.6) ? TimerUse.NONE : random.pick(List.of(TimerUse.values())));
-            member.execute(order).thenRun(() -> {
+            boolean isRemote = !clients.isEmpty() && random.chance(0.3);
+            (isRemote ? random.pick(clients).execute(order) : member.execute(order)).thenRun(() -> {
                 BankProcess reader = random.pick(members);
                 if (random.chance(0.4)) {
                     reader.process.run(() -> reader.read(ReadLevel.LINEARIZABLE, false));
@@ -219,8 +276,30 @@ final class TransactionRun {
                 .findFirst();
     }
 
+    /** Sometimes ends the leadership of a member that has just run a command. Returns the fault, or null. */
+    @Nullable
+    Fault mayEndLeadership(BankProcess leader) {
+        if (!hasFaults || leadershipsToEnd == 0 || !random.chance(0.04)) {
+            return null;
+        }
+        leadershipsToEnd--;
+        Fault fault = random.pick(List.of(Fault.CRASH, Fault.PARTITION, Fault.TRANSFER));
+        if (fault != Fault.CRASH && random.chance(0.6)) {
+            // After the proposal, the outcome would usually reach a follower.
+            inject(fault, leader);
+            threads.block(leader.process, random.exponential(20 * MILLI));
+        } else {
+            long meanNanos = random.pick(List.of(MILLI / 20, MILLI, 10 * MILLI));
+            time.after(random.exponential(meanNanos), () -> inject(fault, leader));
+        }
+        return fault;
+    }
+
     private void inject(Fault fault) {
-        BankProcess victim = leader().filter(any -> random.chance(0.7)).orElseGet(() -> random.pick(members));
+        inject(fault, leader().filter(any -> random.chance(0.7)).orElseGet(this::anyMember));
+    }
+
+    private void inject(Fault fault, BankProcess victim) {
         if (!victim.process.isAlive() || victim.process.isPaused() || (fault == Fault.LOST_DISK && !canLoseDisk())) {
             return;
         }
@@ -241,6 +320,7 @@ final class TransactionRun {
             case SLOW_LINK -> network.delay(id, random.between(300, 550) * MILLI);
             case PAUSE -> victim.process.pause(random.between(MILLI, MAX_PAUSE_NANOS));
             case STEP_DOWN -> victim.replica.node().stepDown();
+            case TRANSFER -> victim.replica.node().transferLeadership(NodeId.NONE, Duration.ofSeconds(1));
             case CLOCK_JUMP -> wrongClock.nudge(victim.process, random.between(-2_000, 2_000));
             case SHORT_SESSIONS -> {
                 SessionLimits limits = SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(3));
@@ -343,6 +423,7 @@ final class TransactionRun {
         awaitTimersAndEvents();
         requireService();
         List<Receipt> journal = awaitTimersAndEvents();
+        services.check(endServices(journal));
         for (int i = 0; i < members.size(); i++) {
             int slot = i;
             Map<String, Long> balances =
@@ -359,30 +440,59 @@ final class TransactionRun {
         history.check(journal);
     }
 
+    /** Requires that the repetition continues, jobs end and keys expire. Returns the audit table. */
+    private List<Audit> endServices(List<Receipt> journal) {
+        int rows = audits().size();
+        poll("the next repetition", () -> audits().stream()
+                .skip(rows)
+                .anyMatch(row -> row.kind() == BankServices.Kind.TICK));
+        retry("a cancellation", () -> anyMember().replica.cancelScheduled(BankServices.REPETITION));
+        Set<String> throwing = Set.copyOf(history.throwingTimers(journal));
+        poll("the jobs have ended, and failing commands stay", () -> throwing.equals(
+                retry("a listing", () -> anyMember().replica.scheduled(1_000)).stream()
+                        .map(ScheduledCommand::name)
+                        .collect(Collectors.toSet())));
+        poll("the removal of keys", () -> retry("keys", () -> SimulatedClient.countKeys(anyMember().replica)) == 0);
+        return audits();
+    }
+
+    private List<Audit> audits() {
+        return retry("a read of the audits", () -> anyMember()
+                .replica
+                .read(ReadLevel.LINEARIZABLE, bank -> List.copyOf(bank.audits().values())));
+    }
+
+    /** Waits for a condition that needs calls to the group. */
+    private void poll(String goal, BooleanSupplier condition) {
+        for (long pauseNanos = SECOND / 4; !condition.getAsBoolean(); pauseNanos *= 2) {
+            assertThat(pauseNanos).as("progress without faults: %s", goal).isLessThan(RECOVERY_NANOS);
+            threads.runUntil(() -> false, pauseNanos);
+        }
+    }
+
     private void deploy(boolean second) {
         List.copyOf(members).stream()
                 .filter(each -> each.second != second)
                 .forEach(each -> restart(each, each.folder, second));
     }
 
-    /** Requires that each member executes a command. */
+    /** Requires that each member and client executes a command. That makes the effects of its earlier calls final. */
     private void requireService() {
         for (int i = 0; i < members.size(); i++) {
             int slot = i;
-            retry("a command", () -> members.get(slot).execute(order(false, Ending.RETURNS, TimerUse.NONE)));
+            retry("a command", () -> members.get(slot).execute(plainOrder()));
+        }
+        for (BankClient client : clients) {
+            await("the calls of a client", client::isIdle);
+            retry("a remote command", () -> client.execute(plainOrder()));
         }
     }
 
     /** Requires that the first release delivers its events, also those after an event of the second one. */
     private void awaitKnownEvents() {
-        for (long pauseNanos = SECOND / 4; pauseNanos < RECOVERY_NANOS; pauseNanos *= 2) {
-            threads.runUntil(() -> false, pauseNanos);
-            if (retry("a read of the events", () -> random.pick(members).replica.pendingEvents(1_000)).stream()
-                    .allMatch(event -> event.type().equals("Tagged"))) {
-                return;
-            }
-        }
-        throw new AssertionError("an event still waits after the rollback");
+        poll("the events after the rollback", () -> retry("events", () -> anyMember().replica.pendingEvents(1_000))
+                .stream()
+                .allMatch(event -> event.type().equals("Tagged")));
     }
 
     /** Returns the journal as soon as no scheduled command and no event waits. */
