@@ -31,7 +31,7 @@ final class SessionKeeper extends ReopeningSession<byte[]> {
 
     @Override
     protected CompletableFuture<Session<byte[]>> open() {
-        return Session.open(node, route::around, options, clock);
+        return Session.open(node, route::aroundSession, options, clock);
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionReply;
 import io.jangada.session.internal.ReopeningSession;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -48,25 +47,15 @@ public final class SimulatedClient<S> extends ReopeningSession<byte[]> {
     /** Passes a session command to a member, as its server does. */
     public static CompletableFuture<SessionReply<byte[]>> serve(
             SimulatedReplica<?> replica, byte[] command, Duration timeout) {
-        return memberOf(replica).handler().propose(command.clone(), timeout);
+        return replica.member.handler().propose(command.clone(), timeout);
     }
 
     /** Returns the number of stored idempotency keys, including expired ones. */
     public static CompletableFuture<Integer> countKeys(SimulatedReplica<?> replica) {
-        return memberOf(replica).query(ReadLevel.LINEARIZABLE, 0, false, call -> call.data
+        return replica.member.query(ReadLevel.LINEARIZABLE, 0, false, call -> call.data
                 .table(KeyRows.BY_KEY)
                 .rows()
                 .size());
-    }
-
-    private static ObjectMember<?> memberOf(SimulatedReplica<?> replica) {
-        try {
-            Field member = SimulatedReplica.class.getDeclaredField("member");
-            member.setAccessible(true);
-            return (ObjectMember<?>) member.get(replica);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("SimulatedReplica has no field member", e);
-        }
     }
 
     @Override

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /** The calls of a transactional {@link Replicated}, on the node, the clock and the threads of a simulation. */
 public final class SimulatedReplica<S> {
-    private final ObjectMember<S> member;
+    final ObjectMember<S> member;
     private final Executor callbacks;
     private final Duration keyLifetime;
 

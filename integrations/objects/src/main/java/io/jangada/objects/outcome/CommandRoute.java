@@ -57,6 +57,21 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         }
     }
 
+    /** The sequence numbers that a session of this member has handed to leaders. The route guards it with its lock. */
+    private static final class Handed {
+        private long term;
+        private long highest;
+        private long highestBeforeTerm;
+
+        /** Records an attempt, and returns whether the leader of another term may have had its command. */
+        boolean add(long sequence, long attemptTerm) {
+            highestBeforeTerm = attemptTerm == term ? highestBeforeTerm : highest;
+            term = attemptTerm;
+            highest = Math.max(highest, sequence);
+            return sequence <= highestBeforeTerm;
+        }
+    }
+
     private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
     private final Surroundings surroundings;
@@ -91,6 +106,18 @@ public final class CommandRoute implements OutcomeMachine.Observer {
 
     /** Returns a proposer that takes this route, and uses another one for the log. */
     public Proposer<byte[]> around(Proposer<byte[]> log) {
+        return around(log, null);
+    }
+
+    /**
+     * Returns such a proposer for all attempts of one session. A command that it repeats within one term needs no
+     * announcement, so the end of a single leadership cannot reject it.
+     */
+    public Proposer<byte[]> aroundSession(Proposer<byte[]> log) {
+        return around(log, new Handed());
+    }
+
+    private Proposer<byte[]> around(Proposer<byte[]> log, @Nullable Handed session) {
         return new Proposer<>() {
             @Override
             public CompletableFuture<SessionReply<byte[]>> propose(byte[] command) {
@@ -99,18 +126,19 @@ public final class CommandRoute implements OutcomeMachine.Observer {
 
             @Override
             public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
-                return send(command, timeout, log);
+                return send(command, timeout, log, session);
             }
         };
     }
 
-    private CompletableFuture<SessionReply<byte[]>> send(byte[] command, Duration timeout, Proposer<byte[]> log) {
+    private CompletableFuture<SessionReply<byte[]>> send(
+            byte[] command, Duration timeout, Proposer<byte[]> log, @Nullable Handed session) {
         SessionFormat.Header header = SessionFormat.read(ByteBuffer.wrap(command));
         NodeStatus status = node.status();
         if (!canHand(command, header, status)) {
             return logged.outcomeOf(log.propose(command, timeout), timeout);
         }
-        Kind kind = header.nowMillis() == SessionFormat.CLOCK_OF_REPETITION ? Kind.REPEATED : Kind.FIRST;
+        boolean isRepeated = header.nowMillis() == SessionFormat.CLOCK_OF_REPETITION;
         Name name = new Name(header.sessionId(), header.sequence());
         byte[] request = Arrays.copyOfRange(command, SessionCommand.EXECUTE_HEADER_BYTES, command.length);
         long nowNanos = surroundings.clock().nanoTime();
@@ -121,6 +149,8 @@ public final class CommandRoute implements OutcomeMachine.Observer {
             if (sentBytes >= MAX_SENT_BYTES) {
                 return CompletableFuture.failedFuture(overloaded());
             }
+            boolean hadOtherLeader = session == null || session.add(name.sequence(), term);
+            Kind kind = isRepeated && hadOtherLeader ? Kind.REPEATED : Kind.FIRST;
             HandedRequest handed = new HandedRequest(
                     kind, new Ticket(self, term, ++lastTicket), name, header.acknowledged(), request, nowNanos);
             attempt = new Attempt(handed, status.raft().leader(), command, log, timeout);
@@ -134,7 +164,7 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         if (earlier != null) {
             failUnknown(earlier, "Its client has repeated it");
         }
-        if (!(kind == Kind.REPEATED && endIfExecuted(attempt)) && status.raft().leads()) {
+        if (!(isRepeated && endIfExecuted(attempt)) && status.raft().leads()) {
             queueOf(term).add(attempt.handed);
         }
         return attempt;

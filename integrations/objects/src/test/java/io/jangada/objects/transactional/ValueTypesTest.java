@@ -19,6 +19,7 @@ import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -120,12 +121,11 @@ final class ValueTypesTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway")
     void aFaultyPairRejectsTheCommand() {
         Map<String, Replicated.Builder<Site>> faults = Map.of(
                 "do not restore", site(Locale::toLanguageTag, Locale::forLanguageTag),
-                "return null as the string", site(any -> null, Locale::of),
-                "return null for \"no tag\"", site(Locale::getLanguage, any -> null),
+                "return null as the string", site(new HashMap<Locale, String>()::get, Locale::of),
+                "return null for \"no tag\"", site(Locale::getLanguage, new HashMap<String, Locale>()::get),
                 "throw java.lang.NumberFormatException",
                         site(Locale::getLanguage, text -> Locale.of("" + Long.decode(text))),
                 "change \"no tag\"", site(Locale::getLanguage, text -> Locale.of(text + "x")));

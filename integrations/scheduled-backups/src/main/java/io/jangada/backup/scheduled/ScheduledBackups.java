@@ -54,7 +54,7 @@ public final class ScheduledBackups implements AutoCloseable {
      * @throws IOException if the store rejects a write or a listing. An unreachable store is only logged
      */
     public static ScheduledBackups start(RaftNode<?> node, String url, Duration period, int keep) throws IOException {
-        if (requireNonNull(period, "period").getNano() != 0 || !period.isPositive() || period.toDays() > 366) {
+        if (requireNonNull(period, "period").toNanosPart() != 0 || !period.isPositive() || period.toDays() > 366) {
             throw new IllegalArgumentException("period is " + period + "; it must be whole seconds, up to a year");
         }
         if (keep < 1) {
