@@ -12,14 +12,14 @@ import java.util.WeakHashMap;
 /** Reads the completed migrations from the stored schema. Thread-safe. */
 final class MigrationHistory {
     /** By the identity of the row of a schema. */
-    private static final Map<byte[], List<String>> STEPS = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Object, List<String>> STEPS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private MigrationHistory() {}
 
     /** Returns all steps in their order, such as {@code rename Bank.users}. Each migration appends its own. */
     static List<String> stepsIn(TableSet data) {
         byte[] schema = data.table(TableSet.SCHEMA).rows().get("");
-        return schema == null ? List.of() : STEPS.computeIfAbsent(schema, MigrationHistory::read);
+        return schema == null ? List.of() : STEPS.computeIfAbsent(schema, _ -> read(schema));
     }
 
     private static List<String> read(byte[] schema) {

@@ -24,7 +24,7 @@ record Repetition(long firstMillis, long periodMillis) {
     }
 
     static long millisOf(String subject, Duration time) {
-        if (!time.isPositive() || time.compareTo(LONGEST) > 0 || time.getNano() % 1_000_000 != 0) {
+        if (!time.isPositive() || time.compareTo(LONGEST) > 0 || time.toNanosPart() % 1_000_000 != 0) {
             throw new IllegalArgumentException(
                     subject + " is " + time + ". Use whole milliseconds, from one millisecond to 100 years");
         }

@@ -1,7 +1,6 @@
 package io.jangada.objects;
 
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A job that visits each row of a table in small transactions, usually a record. Register it as a command.
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the key
  * @param <V> the row
  */
-public interface RowJob<S, K, V> extends Command<S, @Nullable Void> {
+public interface RowJob<S, K, V> extends Command<S, String> {
     /** Returns a {@link Table} of the state, or a view of it. The table and its order must be the same in each call. */
     Map<K, V> rows(S state);
 
@@ -35,10 +34,10 @@ public interface RowJob<S, K, V> extends Command<S, @Nullable Void> {
     /** Runs after the last row, in the transaction that removes the job. It can emit an event that reports the end. */
     default void finish(S state, CommandContext context) throws Exception {}
 
-    /** {@linkplain CommandContext#forEachRow Starts} this job under the simple name of its class. */
+    /** {@linkplain CommandContext#forEachRow Starts} this job under the simple name of its class, and returns it. */
     @Override
-    default @Nullable Void applyTo(S state, CommandContext context) {
+    default String applyTo(S state, CommandContext context) {
         context.forEachRow(getClass().getSimpleName(), this);
-        return null;
+        return getClass().getSimpleName();
     }
 }

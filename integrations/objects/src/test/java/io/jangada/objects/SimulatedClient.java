@@ -52,10 +52,11 @@ public final class SimulatedClient<S> extends ReopeningSession<byte[]> {
 
     /** Returns the number of stored idempotency keys, including expired ones. */
     public static CompletableFuture<Integer> countKeys(SimulatedReplica<?> replica) {
-        return replica.member.query(ReadLevel.LINEARIZABLE, 0, false, call -> call.data
-                .table(KeyRows.BY_KEY)
-                .rows()
-                .size());
+        return replica.member.query(
+                ReadLevel.LINEARIZABLE,
+                0,
+                false,
+                call -> call.data.table(KeyRows.BY_KEY).rows().size());
     }
 
     @Override

@@ -162,10 +162,9 @@ public final class IndexCache {
                         && !Objects.equals(
                                 after[i].entries().get(key),
                                 before.get(i).entries().get(key))
-                        && after[i].duplicatesOf(key) instanceof List<String> keys
-                        && !keys.isEmpty()) {
+                        && !after[i].duplicatesOf(key).isEmpty()) {
                     Object value = rule.valueOf(rowOf(requireNonNull(change.value()), defaults));
-                    throw duplicate(rule, keys, value, "Use another value");
+                    throw duplicate(rule, after[i].duplicatesOf(key), value, "Use another value");
                 }
             }
         }

@@ -24,14 +24,14 @@ public final class ValueBinding<T> extends Binding {
     };
 
     private final Class<T> declared;
-    private final Function<? super T, @Nullable String> format;
+    private final Function<? super T, ? extends @Nullable String> format;
     private final Function<String, ? extends @Nullable T> parse;
 
     private ValueBinding(
             Class<T> type, Function<? super T, String> format, Function<String, ? extends @Nullable T> parse) {
         super(type);
         this.declared = type;
-        this.format = requireNonNull(format, "format")::apply;
+        this.format = requireNonNull(format, "format");
         this.parse = requireNonNull(parse, "parse");
     }
 

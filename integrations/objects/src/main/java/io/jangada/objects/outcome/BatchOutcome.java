@@ -161,28 +161,21 @@ record BatchOutcome(
 
     /** Returns the row that keeps some replies: the time, and their list. */
     byte[] rowOf(Map<Long, byte[]> some) {
-        ByteBuffer row = newRow(some.size(), sizeOf(some.values()));
+        ByteBuffer row = ByteBuffer.allocate(REPLY_HEADER_BYTES + sizeOf(some.values()));
+        row.putLong(head.timeMillis).putInt(some.size());
         some.forEach((number, reply) -> putBlock(row.putLong(number), reply));
         return row.array();
     }
 
-    /** Returns the row that keeps the answers, under consecutive numbers. */
+    /** Returns such a row for the answers, under consecutive numbers. */
     byte[] rowOfAnswers(long firstNumber) {
-        int bytes = 0;
-        for (Answer answer : answers) {
-            bytes += REPLY_HEADER_BYTES + answer.reply.length;
-        }
-        ByteBuffer row = newRow(answers.size(), bytes);
-        for (int i = 0; i < answers.size(); i++) {
-            putBlock(row.putLong(firstNumber + i), answers.get(i).reply);
+        List<byte[]> all = answers.stream().map(answer -> answer.reply).toList();
+        ByteBuffer row = ByteBuffer.allocate(REPLY_HEADER_BYTES + sizeOf(all));
+        row.putLong(head.timeMillis).putInt(all.size());
+        for (int i = 0; i < all.size(); i++) {
+            putBlock(row.putLong(firstNumber + i), all.get(i));
         }
         return row.array();
-    }
-
-    private ByteBuffer newRow(int count, int bytes) {
-        return ByteBuffer.allocate(REPLY_HEADER_BYTES + bytes)
-                .putLong(head.timeMillis)
-                .putInt(count);
     }
 
     static byte @Nullable [] replyIn(byte[] row, long number) {
@@ -208,39 +201,33 @@ record BatchOutcome(
 
     /** Writes what {@link DataOutputStream#writeUTF} does, without the locks and buffers of a stream. */
     private static void putText(ByteBuffer out, String text) {
-        byte[] bytes = out.array();
-        int start = out.position() + Short.BYTES;
-        int at = start;
+        int start = out.putChar('\0').position();
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
             if (next >= 0x800) {
-                bytes[at++] = (byte) (0xE0 | (next >> 12));
-                bytes[at++] = (byte) (0x80 | ((next >> 6) & 0x3F));
+                out.put((byte) (0xE0 | (next >> 12))).put((byte) (0x80 | ((next >> 6) & 0x3F)));
             } else if (next >= 0x80 || next == 0) {
-                bytes[at++] = (byte) (0xC0 | (next >> 6));
+                out.put((byte) (0xC0 | (next >> 6)));
             }
-            bytes[at++] = (byte) (next >= 0x80 || next == 0 ? 0x80 | (next & 0x3F) : next);
+            out.put((byte) (next >= 0x80 || next == 0 ? 0x80 | (next & 0x3F) : next));
         }
-        if (at - start > Character.MAX_VALUE) {
+        if (out.position() - start > Character.MAX_VALUE) {
             throw new IllegalArgumentException("A key has " + text.length() + " characters. Use a shorter one");
         }
-        out.putChar((char) (at - start)).position(at);
+        out.putChar(start - Short.BYTES, (char) (out.position() - start));
     }
 
     private static String getText(ByteBuffer in) {
-        byte[] bytes = in.array();
         char[] text = new char[in.getChar()];
-        int end = in.position() + text.length;
         int length = 0;
-        for (int at = in.position(); at < end; length++) {
-            int next = bytes[at++];
+        for (int end = in.position() + text.length; in.position() < end; length++) {
+            int next = in.get();
             if (next < 0) {
-                int first = (next & 0x20) == 0 ? next & 0x1F : ((next & 0x0F) << 6) | (bytes[at++] & 0x3F);
-                next = (first << 6) | (bytes[at++] & 0x3F);
+                int first = (next & 0x20) == 0 ? next & 0x1F : ((next & 0x0F) << 6) | (in.get() & 0x3F);
+                next = (first << 6) | (in.get() & 0x3F);
             }
             text[length] = (char) next;
         }
-        in.position(end);
         return new String(text, 0, length);
     }
 }

@@ -4,6 +4,7 @@ import io.jangada.core.model.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a command that a member hands to the leader, or a message about such an attempt. Immutable. */
@@ -13,7 +14,10 @@ final class HandedRequest {
     /** The memory of a request without its command. */
     private static final int OVERHEAD_BYTES = 256;
 
-    /** The ordinals are sent. */
+    /** The position in this list is sent. */
+    private static final List<Kind> KINDS =
+            List.of(Kind.FIRST, Kind.REPEATED, Kind.QUERY, Kind.DECLINED, Kind.OVERLOADED, Kind.LOST);
+
     enum Kind {
         /** No earlier attempt has run. */
         FIRST,
@@ -75,7 +79,7 @@ final class HandedRequest {
     }
 
     boolean isForLeader() {
-        return kind.compareTo(Kind.QUERY) <= 0;
+        return kind == Kind.FIRST || kind == Kind.REPEATED || kind == Kind.QUERY;
     }
 
     long cost() {
@@ -84,7 +88,7 @@ final class HandedRequest {
 
     byte[] encode() {
         return ByteBuffer.allocate(HEADER_BYTES + request.length)
-                .put((byte) kind.ordinal())
+                .put((byte) KINDS.indexOf(kind))
                 .putLong(ticket.origin.run)
                 .putLong(ticket.term)
                 .putLong(ticket.number)
@@ -97,13 +101,12 @@ final class HandedRequest {
 
     /** Returns the message in these bytes, with the sender as its origin, or null if this release does not know it. */
     static @Nullable HandedRequest decode(NodeId sender, byte[] bytes, long nowNanos) {
-        Kind[] kinds = Kind.values();
-        if (bytes.length < HEADER_BYTES || Byte.toUnsignedInt(bytes[0]) >= kinds.length) {
+        if (bytes.length < HEADER_BYTES || Byte.toUnsignedInt(bytes[0]) >= KINDS.size()) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new HandedRequest(
-                kinds[in.get()],
+                KINDS.get(in.get()),
                 new Ticket(new Origin(sender, in.getLong()), in.getLong(), in.getLong()),
                 new Name(in.getLong(), in.getLong()),
                 in.getLong(),

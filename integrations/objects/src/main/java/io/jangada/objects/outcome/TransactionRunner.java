@@ -340,7 +340,7 @@ public final class TransactionRunner {
         OutcomeBuilder alone = new OutcomeBuilder();
         alone.add(1, effect);
         BatchOutcome.Head first = BatchOutcome.Head.FIRST;
-        return alone.build(first.id(), first).encode().length + Integer.BYTES - BatchOutcome.EMPTY_BYTES;
+        return (long) alone.build(first.id(), first).encode().length + Integer.BYTES - BatchOutcome.EMPTY_BYTES;
     }
 
     private void flush() {

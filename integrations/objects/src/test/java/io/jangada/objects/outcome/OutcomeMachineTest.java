@@ -10,12 +10,17 @@ import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The state machine as a function of bytes, and the bytes of {@code docs/internals/formats/transactions.md}. */
@@ -57,6 +62,42 @@ final class OutcomeMachineTest {
 
     private static byte[] hex(String... parts) {
         return HexFormat.of().parseHex(String.join("", parts).replace(" ", ""));
+    }
+
+    @Test
+    void anOutcomeHasTheTextsOfADataStream() throws IOException {
+        String key = IntStream.of(0, 1, 0x7F, 0x80, 0x7FF, 0x800, 0xD800, 0xFFFF)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        BatchOutcome.Head head = new BatchOutcome.Head(FIRST, 1, key);
+        ByteArrayOutputStream expected = new ByteArrayOutputStream();
+        head.writeTo(new DataOutputStream(expected));
+
+        byte[] entry = new BatchOutcome(FIRST, head, List.of(), List.of(), Map.of()).encode();
+
+        assertThat(entry).containsSequence(expected.toByteArray());
+        assertThat(BatchOutcome.decode(entry).head()).isEqualTo(head);
+    }
+
+    @Test
+    void eachReplyIsFoundIfHandedRequestsOvertakeThoseOfTheLog() {
+        ObjectVersion version = ObjectVersion.EMPTY;
+        Map<Long, byte[]> logged = new TreeMap<>();
+        List<Long> handed = new ArrayList<>();
+        for (byte round = 0; round < 2; round++) {
+            version = version.withRequests(version.requests.plus(0, new byte[0]));
+            logged.put(version.requests.last(), new byte[] {round});
+            var answer = new BatchOutcome.Answer(new HandedRequest.Name(1, round), 0, new byte[] {9});
+            version = version.after(
+                    new BatchOutcome(FIRST, BatchOutcome.Head.FIRST, List.of(), List.of(), Map.of(), List.of(answer)),
+                    version.data());
+            handed.add(version.requests.last());
+        }
+        ObjectVersion last = version.after(
+                new BatchOutcome(FIRST, BatchOutcome.Head.FIRST, List.of(), List.of(), logged), version.data());
+
+        logged.forEach((number, reply) -> assertThat(last.replyTo(number)).isEqualTo(reply));
+        handed.forEach(number -> assertThat(last.replyTo(number)).containsExactly(9));
     }
 
     @Test

@@ -73,10 +73,14 @@ final class BankClient implements Proposer<byte[]> {
         byte[] sent = isOld ? withLowNumbers(command) : command;
         NodeId id = server.folder.id();
         CompletableFuture<SessionReply<byte[]>> result = new CompletableFuture<>();
-        run.network.send(ID, id, server.process, () -> SimulatedClient.serve(server.replica, sent, timeout)
-                .whenComplete((reply, why) -> run.network.send(id, ID, process, () -> {
-                    boolean _ = why == null ? result.complete(reply) : result.completeExceptionally(why);
-                })));
+        run.network.send(
+                ID,
+                id,
+                server.process,
+                () -> SimulatedClient.serve(server.replica, sent, timeout)
+                        .whenComplete((reply, why) -> run.network.send(id, ID, process, () -> {
+                            boolean _ = why == null ? result.complete(reply) : result.completeExceptionally(why);
+                        })));
         return result;
     }
 

@@ -273,7 +273,10 @@ final class BankReleases {
                 .sorted(Comparator.comparing(key -> value.apply(rows.get(key))))
                 .toList();
         return found.equals(scanned)
-                && count == rows.values().stream().filter(row -> value.apply(row) == 1).count();
+                && count
+                        == rows.values().stream()
+                                .filter(row -> value.apply(row) == 1)
+                                .count();
     }
 
     private static Map<String, Long> commonView(long position, String text, Map<Integer, ? extends Account> accounts) {

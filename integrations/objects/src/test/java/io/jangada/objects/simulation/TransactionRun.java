@@ -443,23 +443,29 @@ final class TransactionRun {
     /** Requires that the repetition continues, jobs end and keys expire. Returns the audit table. */
     private List<Audit> endServices(List<Receipt> journal) {
         int rows = audits().size();
-        poll("the next repetition", () -> audits().stream()
-                .skip(rows)
-                .anyMatch(row -> row.kind() == BankServices.Kind.TICK));
+        poll(
+                "the next repetition",
+                () -> audits().stream().skip(rows).anyMatch(row -> row.kind() == BankServices.Kind.TICK));
         retry("a cancellation", () -> anyMember().replica.cancelScheduled(BankServices.REPETITION));
         Set<String> throwing = Set.copyOf(history.throwingTimers(journal));
-        poll("the jobs have ended, and failing commands stay", () -> throwing.equals(
-                retry("a listing", () -> anyMember().replica.scheduled(1_000)).stream()
-                        .map(ScheduledCommand::name)
-                        .collect(Collectors.toSet())));
+        poll(
+                "the jobs have ended, and failing commands stay",
+                () -> throwing.equals(
+                        retry("a listing", () -> anyMember().replica.scheduled(1_000)).stream()
+                                .map(ScheduledCommand::name)
+                                .collect(Collectors.toSet())));
         poll("the removal of keys", () -> retry("keys", () -> SimulatedClient.countKeys(anyMember().replica)) == 0);
         return audits();
     }
 
     private List<Audit> audits() {
-        return retry("a read of the audits", () -> anyMember()
-                .replica
-                .read(ReadLevel.LINEARIZABLE, bank -> List.copyOf(bank.audits().values())));
+        return retry(
+                "a read of the audits",
+                () -> anyMember()
+                        .replica
+                        .read(
+                                ReadLevel.LINEARIZABLE,
+                                bank -> List.copyOf(bank.audits().values())));
     }
 
     /** Waits for a condition that needs calls to the group. */
@@ -490,9 +496,10 @@ final class TransactionRun {
 
     /** Requires that the first release delivers its events, also those after an event of the second one. */
     private void awaitKnownEvents() {
-        poll("the events after the rollback", () -> retry("events", () -> anyMember().replica.pendingEvents(1_000))
-                .stream()
-                .allMatch(event -> event.type().equals("Tagged")));
+        poll(
+                "the events after the rollback",
+                () -> retry("events", () -> anyMember().replica.pendingEvents(1_000)).stream()
+                        .allMatch(event -> event.type().equals("Tagged")));
     }
 
     /** Returns the journal as soon as no scheduled command and no event waits. */
