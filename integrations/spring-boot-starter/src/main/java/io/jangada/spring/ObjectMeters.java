@@ -49,7 +49,11 @@ final class ObjectMeters implements MeterBinder {
                 each -> requireNonNull(each.stats().commands().get(name));
         Tags tags = Tags.of("command", name);
         MeterRegistry.More more = registry.more();
-        more.counter(PREFIX + "command.failures", tags, object, each -> runs.apply(each).failures());
+        more.counter(
+                PREFIX + "command.failures",
+                tags,
+                object,
+                each -> runs.apply(each).failures());
         more.timer(
                 PREFIX + "command.runs",
                 tags,

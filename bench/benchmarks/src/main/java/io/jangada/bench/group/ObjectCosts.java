@@ -58,7 +58,8 @@ final class ObjectCosts {
         setup.withCluster(
                 Cluster.NODES,
                 List.of(NodeControl.INSECURE),
-                cluster -> add("raw commands", CLIENTS, cluster, cluster::run).add("raw commands", 1, cluster, cluster::run));
+                cluster -> add("raw commands", CLIENTS, cluster, cluster::run)
+                        .add("raw commands", 1, cluster, cluster::run));
         measureSnapshot(Math.min(SNAPSHOT_ROWS, setup.size()));
         List<String> columns = new ArrayList<>(List.of("load", "in progress"));
         FIGURES.forEach(figure -> columns.add(figure.title));

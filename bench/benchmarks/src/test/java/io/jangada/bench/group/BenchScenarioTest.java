@@ -51,7 +51,14 @@ final class BenchScenarioTest {
 
         assertThat(table.rows().stream().map(row -> row.get(0)).distinct())
                 .containsExactly(
-                        "1,000 rows", "from a follower", "from a client", "queries", "10,000 rows", "raw commands", "10 MB, no snapshot", "10 MB, during a snapshot");
+                        "1,000 rows",
+                        "from a follower",
+                        "from a client",
+                        "queries",
+                        "10,000 rows",
+                        "raw commands",
+                        "10 MB, no snapshot",
+                        "10 MB, during a snapshot");
         assertThat(table.rows()).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
         assertThat(folder).isEmptyDirectory();
     }

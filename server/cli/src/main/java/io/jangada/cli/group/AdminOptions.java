@@ -203,7 +203,9 @@ final class AdminOptions {
         JsonArray json = new JsonArray();
         for (List<Object> row : rows) {
             table.row(row.stream()
-                    .map(cell -> cell instanceof String text ? text : String.valueOf(cell).replaceAll("^\\[|]$| ", ""))
+                    .map(cell -> cell instanceof String text
+                            ? text
+                            : String.valueOf(cell).replaceAll("^\\[|]$| ", ""))
                     .toArray(String[]::new));
             json.add(object(IntStream.range(0, row.size())
                     .boxed()

@@ -43,7 +43,7 @@ public final class ObjectCommand implements Runnable {
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
 
-    private interface Task {
+    interface Task {
         void run() throws IOException;
     }
 

@@ -279,12 +279,14 @@ final class ObjectCommandTest {
         Path changed = newPath();
         run(0, "import", export, "--backup", empty, "--output", changed);
         assertThat(storedRows(changed)).isEqualTo(storedRows(original));
-        assertThat(run(1, "import", export, "--backup", empty, "--output", empty)).contains("Choose another name");
+        assertThat(run(1, "import", export, "--backup", empty, "--output", empty))
+                .contains("Choose another name");
         assertThat(empty).hasBinaryContent(before);
         assertThat(run(2, "import", export, "--output", newPath())).contains("belong together");
 
         Replicated<Shop> third = alone(shop(), changed);
-        Item item = third.read(state -> Objects.requireNonNull(state.items.get("pão"))).join();
+        Item item = third.read(state -> Objects.requireNonNull(state.items.get("pão")))
+                .join();
         assertThat(item.tags).isInstanceOf(TreeSet.class);
         assertThat(third.execute(new Fill()).join()).isTrue();
     }
@@ -336,7 +338,8 @@ final class ObjectCommandTest {
         }
         assertThat(members.getFirst().execute(new Fill()).join()).isTrue();
         String large = "{'table':'notes','key':-1,'row':'" + "x".repeat((1 << 20) - 2) + "'}";
-        String text = IntStream.range(0, 6_000).mapToObj(ObjectCommandTest::note).collect(Collectors.joining("\r\n"));
+        String text =
+                IntStream.range(0, 6_000).mapToObj(ObjectCommandTest::note).collect(Collectors.joining("\r\n"));
         run(0, "import", lines("\uFEFF" + text + "\r", large + "\r", "\r", ""));
         for (Replicated<Shop> member : members) {
             assertThat(member.read(state -> state.notes.size()).join()).isEqualTo(6_001);
@@ -349,7 +352,8 @@ final class ObjectCommandTest {
     @Test
     void anImportThatStopsNamesTheImportedLines() throws Exception {
         Replicated<Shop> shop = alone(shop().maxStateBytes(400_000), null);
-        Path file = lines(IntStream.range(0, 3_000).mapToObj(ObjectCommandTest::note).toArray(String[]::new));
+        Path file = lines(
+                IntStream.range(0, 3_000).mapToObj(ObjectCommandTest::note).toArray(String[]::new));
         String error = run(1, "import", file, "--batch-bytes", 100_000);
         int rows = shop.read(state -> state.notes.size()).join();
         assertThat(error).contains("maxStateBytes", "The rows before line " + (rows + 1) + " are imported");
@@ -398,11 +402,15 @@ final class ObjectCommandTest {
         Secrets.deriveForClients(ofMembers, ofClients);
         Secrets.deriveForAdministrators(ofMembers, ofAdmins);
         secret = ofMembers;
-        assertThat(alone(shop().serve(server.getFirst()), null).execute(new Fill()).join()).isTrue();
+        assertThat(alone(shop().serve(server.getFirst()), null)
+                        .execute(new Fill())
+                        .join())
+                .isTrue();
         assertThat(run(0, "tables", "--secret", ofAdmins)).contains("notes");
         assertThat(run(1, "tables", "--secret", ofClients)).contains("only for the client");
-        try (RemoteClient<byte[]> client =
-                RemoteClient.builder(server, ResultCodec.BYTES).secret(ofClients).connect()) {
+        try (RemoteClient<byte[]> client = RemoteClient.builder(server, ResultCodec.BYTES)
+                .secret(ofClients)
+                .connect()) {
             assertThatThrownBy(client.propose(RequestCodec.remoteCommand("+{}".getBytes(UTF_8)))::join)
                     .hasMessageContaining("no Command");
             byte[] reply = client.read("{\"table\":\".notes\"}".getBytes(UTF_8)).join();
