@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
  * Three processes of one example, started as a user starts them: with the addresses of all nodes as arguments. They use
@@ -24,12 +25,19 @@ final class ExampleGroup implements AutoCloseable {
     private final Class<?> program;
     private final Path folder;
     private final List<String> addresses;
+    private final IntFunction<List<String>> arguments;
     private final List<Node> nodes = new ArrayList<>();
 
     /** A process, and the lines that it has printed. */
     private record Node(Process process, BlockingQueue<String> lines) {}
 
     ExampleGroup(Class<?> program, Path folder) throws IOException {
+        this(program, folder, id -> List.of());
+    }
+
+    /** Starts a program that has further arguments, which depend on the number of the node. */
+    ExampleGroup(Class<?> program, Path folder, IntFunction<List<String>> arguments) throws IOException {
+        this.arguments = arguments;
         this.program = program;
         this.folder = folder;
         this.addresses = FreePorts.addresses(NODES);
@@ -52,6 +60,7 @@ final class ExampleGroup implements AutoCloseable {
                 program.getName(),
                 addresses.get(id - 1)));
         command.add(String.join(",", addresses));
+        command.addAll(arguments.apply(id));
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()))
@@ -76,9 +85,14 @@ final class ExampleGroup implements AutoCloseable {
                 .append(line)
                 .append('\n')
                 .flush();
-        String answer = node.lines().poll(60, TimeUnit.SECONDS);
+        return nextLine(id, "answer to " + line);
+    }
+
+    /** Waits for the next line that a node prints. The subject describes it in a failure. */
+    String nextLine(int id, String subject) throws InterruptedException {
+        String answer = nodes.get(id - 1).lines().poll(60, TimeUnit.SECONDS);
         assertThat(answer)
-                .as(() -> "answer of node " + id + " to " + line + "; its log: " + read(log(id)))
+                .as(() -> subject + " of node " + id + "; its log: " + read(log(id)))
                 .isNotNull();
         return String.valueOf(answer);
     }
