@@ -6,9 +6,9 @@ import io.jangada.MemberList;
 import io.jangada.admin.AdminServer;
 import io.jangada.api.error.RaftException;
 import io.jangada.backup.scheduled.ScheduledBackups;
-import io.jangada.core.model.RoleName;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.KeyReusedException;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.RowJob;
 import io.jangada.objects.Table;
@@ -161,6 +161,9 @@ public final class TicketShop {
             } catch (IllegalArgumentException e) {
                 return new Answer(400, String.valueOf(e.getMessage()));
             } catch (CompletionException e) {
+                if (e.getCause() instanceof KeyReusedException) {
+                    return new Answer(422, "You have used this key for another request. Use a new one");
+                }
                 System.err.println("A request has failed: " + e.getCause());
                 if (e.getCause() instanceof RaftException failure) {
                     return failure.hadNoEffect()
@@ -176,9 +179,8 @@ public final class TicketShop {
             int number = Integer.parseInt(checked("seat number", seat, "\\d{1,9}"));
             Email buyer = new Email(String.valueOf(headers.getFirst("Buyer")));
             String key = checked("header Idempotency-Key", headers.getFirst("Idempotency-Key"), "[!-~]{1,64}");
-            // All callers share one set of keys, so the prefix limits a key to its buyer and its URL.
-            String prefix = buyer.text + (buy ? " buys " : " holds ") + number + " ";
-            return shop.execute(prefix + key, new Take(number, buyer, buy)).join();
+            // All callers share one set of keys, so the prefix limits a key to its buyer.
+            return shop.execute(buyer.text + " " + key, new Take(number, buyer, buy)).join();
         }
 
         Answer ticket(String code) {
@@ -189,7 +191,7 @@ public final class TicketShop {
             var stats = shop.stats();
             Instant lastBackup = backups.lastSuccess().orElse(Instant.EPOCH);
             List<String> lines = List.of(
-                    "shop_leader " + (shop.node().status().raft().role() == RoleName.LEADER ? 1 : 0),
+                    "shop_leader " + (shop.node().status().raft().leads() ? 1 : 0),
                     "shop_state_bytes " + stats.bytes(),
                     "shop_state_max_bytes " + stats.maxBytes(),
                     "shop_overdue_commands " + stats.overdueCommands(),

@@ -74,6 +74,7 @@ final class TicketShopFailoverTest {
         assertThat(buy("x", "ana@example.com").status()).isEqualTo(400);
         assertThat(buy("99999999999", "ana@example.com").status()).isEqualTo(400);
         assertThat(buy("501", "ana@example.com").status()).isEqualTo(404);
+        assertThat(buy("502", "ana@example.com").status()).isEqualTo(422);
         assertThat(buy("1", "<b>ana</b>").status()).isEqualTo(400);
         assertThat(call("POST", "/sales/1", "Buyer", "ana@example.com").text()).contains("Idempotency-Key");
         assertThat(call("GET", "/sales/1").status()).isEqualTo(404);

@@ -92,7 +92,7 @@ record KeyedRequest(String key, long lifetimeMillis) {
             return Reply.UNKNOWN.withText(start + " before a migration, and cannot be compared with this one, which"
                     + " has not run again. Query the state before you use a new key");
         }
-        throw new UnstorableException(start + ", and this command differs from it. Use a new key for each request");
+        return Reply.KEY_REUSED.withText(start + ", and this command differs from it. Use a new key for each request");
     }
 
     /** Returns the changes that store the key with the reply to its first command. */

@@ -56,6 +56,7 @@ final class ObjectReplies {
                 yield new CommandFailedException(lines[0], lines[2], lines[1]);
             }
             case REJECTED -> new CommandRejectedException(RequestCodec.textOf(reply), null);
+            case KEY_REUSED -> new KeyReusedException(RequestCodec.textOf(reply));
             case NO_RESULT -> new ResultLostException(RequestCodec.textOf(reply));
             case OVERLOADED -> new OverloadedException(RequestCodec.textOf(reply));
             case UNKNOWN -> new OutcomeUnknownException(RequestCodec.textOf(reply));

@@ -97,7 +97,7 @@ public final class Replicated<S> implements AutoCloseable {
     /**
      * Applies a command at most once for an idempotency key, from any member or client. For the
      * {@linkplain Builder#keyLifetime lifetime of the key}, a repeated call returns the first result, and a call with
-     * another command is rejected. A command that fails does not use up its key.
+     * another command fails with a {@link KeyReusedException}. A command that fails does not use up its key.
      *
      * @param key 1 to 256 characters. All commands and callers share one set of keys
      */

@@ -28,6 +28,8 @@ public final class RequestCodec {
         FAILED('F'),
         REJECTED('X'),
         OVERLOADED('O'),
+        /** Another command has the idempotency key. */
+        KEY_REUSED('K'),
         /** The result of a query cannot be written. */
         NO_RESULT('N'),
         /** The result of a command has been discarded. */

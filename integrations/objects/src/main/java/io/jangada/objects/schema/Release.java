@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.index.IndexCache;
 import io.jangada.objects.index.IndexRule;
 import io.jangada.objects.json.Binding;
+import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -243,9 +245,10 @@ public final class Release {
     public void checkUpgrade(byte[] file, boolean andRollback) {
         Schema read;
         try {
-            read = Schema.read(file);
+            // An editor can have added a byte order mark, which only this parser accepts.
+            read = Schema.read(SchemaOffer.bytesOf(BindingScope.TREES.readTree(file)));
             Layout _ = requireNonNull(read.layouts().get(Layout.STATE));
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             throw new UnstorableException("the file is no schema. Create it with ObjectSchema.write", e);
         }
         Schema earlier = Schema.of(read.layouts().values(), read.migrations());

@@ -11,6 +11,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.CommandFailedException;
+import io.jangada.objects.KeyReusedException;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.ResultLostException;
@@ -101,7 +102,7 @@ final class IdempotencyKeysTest {
         assertThat(client.execute("other", new Sell(2)).join()).isEqualTo(4);
         assertThat(client.execute("order", new Sell(2)).join()).isEqualTo(2);
         assertThat(failureOf(client.execute("order", new Sell(3))))
-                .isInstanceOf(CommandRejectedException.class)
+                .isInstanceOf(KeyReusedException.class)
                 .hasMessageContainingAll("\"order\"", "Use a new key");
         assertThat(client.execute(new Sell(0)).join()).isEqualTo(4);
         three.assertEqualReplicas();
@@ -151,7 +152,7 @@ final class IdempotencyKeysTest {
         assertThat(shop.execute("label", equal).join()).isEqualTo(1);
         assertThat(others)
                 .map(other -> failureOf(shop.execute("label", other)))
-                .hasOnlyElementsOfType(CommandRejectedException.class);
+                .hasOnlyElementsOfType(KeyReusedException.class);
     }
 
     @Test
@@ -163,7 +164,7 @@ final class IdempotencyKeysTest {
         Replicated<Shop> added =
                 one.start(0, Replicated.transactional(Shop::new).commands(LaterSell.class));
         assertThat(added.execute("order", same).join()).isEqualTo(2);
-        assertThat(failureOf(added.execute("order", other))).isInstanceOf(CommandRejectedException.class);
+        assertThat(failureOf(added.execute("order", other))).isInstanceOf(KeyReusedException.class);
 
         Replicated<Shop> migrated = one.start(
                 0,

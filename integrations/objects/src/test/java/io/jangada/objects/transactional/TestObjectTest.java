@@ -9,6 +9,7 @@ import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.CommandFailedException;
+import io.jangada.objects.KeyReusedException;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.RowJob;
 import io.jangada.objects.Table;
@@ -166,7 +167,7 @@ final class TestObjectTest {
         long first = club.execute("key", new Tick());
         club.advance(Duration.ofHours(23));
         assertThat(club.execute("key", new Tick())).isEqualTo(first);
-        assertThatThrownBy(() -> club.execute("key", new Spin())).isInstanceOf(CommandRejectedException.class);
+        assertThatThrownBy(() -> club.execute("key", new Spin())).isInstanceOf(KeyReusedException.class);
         assertThatThrownBy(() -> club.execute("", new Tick())).isInstanceOf(CommandRejectedException.class);
 
         club.advance(Duration.ofHours(2));

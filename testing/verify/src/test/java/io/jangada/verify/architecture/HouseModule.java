@@ -53,6 +53,12 @@ enum HouseModule {
         return other == this || usable().contains(other);
     }
 
+    private static Set<HouseModule> libraryAnd(HouseModule... others) {
+        Set<HouseModule> all = EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
+        all.addAll(Arrays.asList(others));
+        return all;
+    }
+
     private Set<HouseModule> usable() {
         return switch (this) {
             case CORE, ETCD -> EnumSet.noneOf(HouseModule.class);
@@ -64,63 +70,31 @@ enum HouseModule {
             case BACKUP -> EnumSet.of(CORE, API, STORAGE, OBJECT_STORE, KV);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
-            case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
+            case ADMIN -> libraryAnd();
             case ROCKSDB -> EnumSet.of(CORE, API, STORAGE, SESSION);
             case COORDINATION -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
             case OBJECTS -> EnumSet.of(CORE, API, STORAGE, SESSION, BUNDLE, REMOTE);
             case SPRING ->
-                EnumSet.of(
-                        CORE,
-                        API,
-                        NODE,
-                        STORAGE,
-                        TRANSPORT,
-                        SESSION,
-                        BUNDLE,
-                        MICROMETER,
+                libraryAnd(MICROMETER,
                         REMOTE,
                         COORDINATION,
                         OBJECTS);
             case EXAMPLES ->
-                EnumSet.of(
-                        CORE,
-                        API,
-                        NODE,
-                        STORAGE,
-                        TRANSPORT,
-                        SESSION,
-                        BUNDLE,
-                        REMOTE,
+                libraryAnd(REMOTE,
                         ADMIN,
                         ROCKSDB,
                         SCHEDULED_BACKUPS,
                         OBJECTS);
-            case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
+            case TESTKIT -> libraryAnd();
             case SERVER ->
-                EnumSet.of(
-                        CORE,
-                        API,
-                        NODE,
-                        STORAGE,
-                        TRANSPORT,
-                        SESSION,
-                        BUNDLE,
-                        MICROMETER,
+                libraryAnd(MICROMETER,
                         OBJECT_STORE,
                         KV,
                         BACKUP,
                         ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
             case CLI ->
-                EnumSet.of(
-                        CORE,
-                        API,
-                        NODE,
-                        STORAGE,
-                        TRANSPORT,
-                        SESSION,
-                        BUNDLE,
-                        OBJECT_STORE,
+                libraryAnd(OBJECT_STORE,
                         KV,
                         BACKUP,
                         ETCD,
