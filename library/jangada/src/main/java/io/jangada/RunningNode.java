@@ -9,7 +9,7 @@ import io.jangada.api.Observation;
 import io.jangada.api.Protection;
 import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.internal.GroupErrors;
-import io.jangada.api.internal.MemberLink;
+import io.jangada.api.internal.ProgramLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
@@ -79,8 +79,8 @@ final class RunningNode<R> extends ForwardingNode<R>
     }
 
     @Override
-    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-        return new MemberLink(node.link(receiver), node.raftConfig());
+    public ProgramLink link(BiConsumer<NodeId, byte[]> receiver) {
+        return new ProgramLink(node.link(receiver), node.raftConfig());
     }
 
     @Override

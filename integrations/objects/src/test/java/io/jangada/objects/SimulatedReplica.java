@@ -4,7 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FolderBackups;
-import io.jangada.api.internal.MemberLink;
+import io.jangada.api.internal.ProgramLink;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
 import io.jangada.objects.outcome.OutcomeMachine;
@@ -41,8 +41,8 @@ public final class SimulatedReplica<S> {
         }
 
         @Override
-        public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-            return new MemberLink(node.link(receiver), node.raftConfig());
+        public ProgramLink link(BiConsumer<NodeId, byte[]> receiver) {
+            return new ProgramLink(node.link(receiver), node.raftConfig());
         }
 
         @Override

@@ -407,7 +407,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
     }
 
     /**
-     * Sets the receiver of messages from the programs of other members, and returns the sender. Messages can be lost,
+     * Adds a receiver of messages from the programs of other members, and returns the sender. Messages can be lost,
      * repeated or late. The receiver runs on the thread of the loop, and must not block.
      */
     public BiConsumer<NodeId, byte[]> link(BiConsumer<NodeId, byte[]> receiver) {

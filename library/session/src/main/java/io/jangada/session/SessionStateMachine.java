@@ -7,7 +7,7 @@ import io.jangada.api.internal.FolderState;
 import io.jangada.api.internal.NoSessionException;
 import io.jangada.api.internal.SessionListener;
 import io.jangada.core.model.Membership;
-import io.jangada.session.internal.ExecutesAhead;
+import io.jangada.api.internal.ExecutesAhead;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.FolderBackups;
-import io.jangada.api.internal.MemberLink;
+import io.jangada.api.internal.ProgramLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
@@ -245,7 +245,7 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
     }
 
     @Override
-    public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
+    public ProgramLink link(BiConsumer<NodeId, byte[]> receiver) {
         return ((MemberReports) node()).link(receiver);
     }
 

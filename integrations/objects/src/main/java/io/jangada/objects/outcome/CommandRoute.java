@@ -4,7 +4,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
-import io.jangada.api.internal.MemberLink;
+import io.jangada.api.internal.ProgramLink;
 import io.jangada.api.internal.MemberReports;
 import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.RaftStatus;
@@ -79,7 +79,7 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     private final HandedRequest.Origin self;
     private final Map<Name, Attempt> attempts = new LinkedHashMap<>();
     private final List<HandedRequest> replies = new ArrayList<>();
-    private final MemberLink link;
+    private final ProgramLink link;
     private volatile @Nullable HandedQueue queue;
     private long lastTicket;
     private long sentBytes;

@@ -15,6 +15,6 @@ public interface MemberReports {
     /** Returns a report that each other member has made after this call. Omits those that are silent for the limit. */
     CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit);
 
-    /** Sets the receiver of messages from other members. It runs on the thread of the loop, and must not block. */
-    MemberLink link(BiConsumer<NodeId, byte[]> receiver);
+    /** Adds a receiver of messages from other members. It runs on the thread of the loop, and must not block. */
+    ProgramLink link(BiConsumer<NodeId, byte[]> receiver);
 }

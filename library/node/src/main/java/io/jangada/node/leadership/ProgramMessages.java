@@ -12,19 +12,19 @@ import java.util.function.Supplier;
 
 /** Passes the messages of other members to the program. Only for the thread of the loop. */
 public final class ProgramMessages implements Duty {
-    private BiConsumer<NodeId, byte[]> receiver = (member, message) -> {};
+    private final List<BiConsumer<NodeId, byte[]>> receivers = new ArrayList<>(1);
 
-    /** Registers the receiver, and returns the sending side. Thread-safe. */
+    /** Adds a receiver, and returns the sending side. Thread-safe. */
     public static BiConsumer<NodeId, byte[]> link(
             Supplier<ProgramMessages> duty, Inbox<?> inbox, int maxBytes, BiConsumer<NodeId, byte[]> receiver) {
-        inbox.run(turn -> duty.get().receiver = receiver);
+        inbox.run(turn -> duty.get().receivers.add(receiver));
         return new Sender(inbox, maxBytes);
     }
 
     @Override
     public void receive(NodeId from, Notice notice, Turn turn) {
         if (notice instanceof Notice.Program batch && turn.members().isMember(from)) {
-            batch.messages().forEach(message -> receiver.accept(from, message));
+            receivers.forEach(receiver -> batch.messages().forEach(message -> receiver.accept(from, message)));
         }
     }
 

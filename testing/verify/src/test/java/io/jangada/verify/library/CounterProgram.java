@@ -28,7 +28,7 @@ final class CounterProgram {
     static Path compile(Path folder, List<String> pathOptions, List<Path> sources) {
         Path classes = folder.resolve("classes");
         List<String> arguments = new ArrayList<>(pathOptions);
-        arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "--release", "17", "-d", classes.toString()));
+        arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
         sources.forEach(file -> arguments.add(file.toString()));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new)))

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
  *
  * @param config the settings with which the node has started
  */
-public record MemberLink(BiConsumer<NodeId, byte[]> sender, RaftConfig config) {
+public record ProgramLink(BiConsumer<NodeId, byte[]> sender, RaftConfig config) {
     /**
      * Sends a message of about the size of a command at most. It can be lost, repeated or late, and a member of release
      * 0.7.0 ignores it. The caller limits its messages in flight. Do not modify the array after this call.

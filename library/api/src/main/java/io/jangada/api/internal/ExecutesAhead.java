@@ -1,7 +1,6 @@
-package io.jangada.session.internal;
+package io.jangada.api.internal;
 
 import io.jangada.api.StateMachine;
-import io.jangada.session.SessionReply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +11,12 @@ public interface ExecutesAhead<R extends @Nullable Object> extends StateMachine<
     /** The session table. The caller must exclude all other calls of the sessions' state machine. */
     interface Table<R extends @Nullable Object> {
         /**
-         * Returns the reply to a command that must not be executed, or null. Changes nothing.
+         * Returns the {@code SessionReply} to a command that must not be executed, or null. Changes nothing.
          *
          * @param ahead the latest command of this session that has run but is not recorded yet, or 0
          */
         @Nullable
-        SessionReply<R> replyTo(long sessionId, long sequence, long acknowledged, long ahead);
+        Object replyTo(long sessionId, long sequence, long acknowledged, long ahead);
 
         /** Stores the result of a command while its outcome is applied, unless its client has stopped waiting. */
         void record(long nowMillis, long sessionId, long sequence, long acknowledged, R result);
