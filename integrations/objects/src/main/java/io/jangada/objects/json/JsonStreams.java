@@ -21,7 +21,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 final class JsonStreams {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final byte[] SPACE = {' '};
-    private static final int MAX_DEPTH = 1_000;
+
+    /** For a larger value, a new parser is faster, because the reusable kind is slow with long strings. */
+    private static final int MAX_FED_BYTES = 1_000;
 
     /** Limits the buffers and the names of fields that an unused instance retains. */
     private static final int MAX_USED_BYTES = 1 << 18;
@@ -90,10 +92,13 @@ final class JsonStreams {
 
     /** Returns the first value in the bytes from this offset. */
     static JsonNode parse(byte[] bytes, int offset) throws IOException {
+        if (bytes.length - offset > MAX_FED_BYTES) {
+            return BindingScope.TREES.readTree(bytes, offset, bytes.length - offset);
+        }
         JsonStreams streams = take();
         streams.hasEnded = false;
         streams.input.feedInput(bytes, offset, bytes.length);
-        JsonNode value = streams.valueAt(streams.nextToken(), 0);
+        JsonNode value = streams.valueAt(streams.nextToken());
         // After a number or a word, the parser has not consumed the space.
         boolean isClean = streams.input.needMoreInput()
                 || (streams.hasEnded && streams.parser.nextToken() == JsonToken.NOT_AVAILABLE);
@@ -113,22 +118,19 @@ final class JsonStreams {
         return token;
     }
 
-    private JsonNode valueAt(JsonToken token, int depth) throws IOException {
-        if (depth > MAX_DEPTH) {
-            throw new JsonParseException(parser, "The value is nested too deeply");
-        }
+    private JsonNode valueAt(JsonToken token) throws IOException {
         return switch (token) {
             case START_OBJECT -> {
                 ObjectNode object = new ObjectNode(NODES, new LinkedHashMap<>(4));
                 for (JsonToken next = nextToken(); next != JsonToken.END_OBJECT; next = nextToken()) {
-                    object.set(parser.currentName(), valueAt(nextToken(), depth + 1));
+                    object.set(parser.currentName(), valueAt(nextToken()));
                 }
                 yield object;
             }
             case START_ARRAY -> {
                 ArrayNode array = NODES.arrayNode(2);
                 for (JsonToken next = nextToken(); next != JsonToken.END_ARRAY; next = nextToken()) {
-                    array.add(valueAt(next, depth + 1));
+                    array.add(valueAt(next));
                 }
                 yield array;
             }
