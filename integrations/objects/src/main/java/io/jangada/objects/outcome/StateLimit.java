@@ -115,8 +115,10 @@ public final class StateLimit {
         long maxRows = maxBytes - reserved - events - calls;
         // The size of the changes is an upper limit for the growth, so most commands need no exact size.
         if (data.bytes() + effect.size() + effect.changes.size() * RowMap.costOf("", effect.reply) > maxRows) {
-            long rows = work.input(data).with(effect.changes).bytes();
-            if (rows > maxRows && rows + emitted > data.bytes()) {
+            TableSet after = work.input(data).with(effect.changes);
+            long rows = after.bytes();
+            long spareBytes = !ofListener && mayMakeRoom(effect, data, after) ? listenerBytes / 2 : 0;
+            if (rows > maxRows + spareBytes && rows + emitted > data.bytes()) {
                 return CommandEffect.rejected("The state would have " + rows + " bytes of rows, " + events
                         + " of undelivered events, and " + (reserved + calls) + " for calls and their results, but"
                         + " maxStateBytes is " + maxBytes + ". Remove rows, deliver or drop events, or raise that limit"
@@ -124,5 +126,18 @@ public final class StateLimit {
             }
         }
         return effect;
+    }
+
+    /** Returns whether a command shrinks the tables of the user, or stores a job or a repetition that may do so. */
+    private static boolean mayMakeRoom(CommandEffect effect, TableSet before, TableSet after) {
+        long growth = bytesOfTables(after) - bytesOfTables(before);
+        return growth < 0 || (growth == 0 && effect.changes.stream().anyMatch(TimerRows::storesRecurring));
+    }
+
+    private static long bytesOfTables(TableSet data) {
+        return data.tables().entrySet().stream()
+                .filter(table -> table.getKey().startsWith("."))
+                .mapToLong(table -> table.getValue().bytes())
+                .sum();
     }
 }

@@ -67,6 +67,12 @@ public final class TimerRows {
         return schedule(data, name, dueMillis, dueMillis + plannedMillisOf(row) - dueMillisOf(row), request);
     }
 
+    /** Returns whether a change stores a job or a repeating command. */
+    static boolean storesRecurring(TableSet.Change change) {
+        byte[] row = change.value();
+        return change.table().equals(BY_NAME) && row != null && notesOf(row).has(NAME);
+    }
+
     /** Returns the request with the JSON of a command and these notes. */
     public static byte[] request(byte[] json, ObjectNode notes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -127,9 +133,11 @@ public final class TimerRows {
         return json;
     }
 
-    /** Returns a row with the same times and notes, and another command. */
+    /** Returns a row with another command, for a migration. It erases the error, which can have dropped values. */
     public static byte[] withJson(byte[] row, byte[] json) {
-        byte[] request = request(json, notesOf(row));
+        ObjectNode notes = notesOf(row);
+        notes.remove(ERROR);
+        byte[] request = request(json, notes);
         return ByteBuffer.allocate(HEADER_BYTES + request.length)
                 .put(row, 0, HEADER_BYTES)
                 .put(request)

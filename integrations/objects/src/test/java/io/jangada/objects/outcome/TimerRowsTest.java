@@ -42,7 +42,8 @@ final class TimerRowsTest {
         assertThat(itemsForTheLastRelease(repeating)).isEqualTo(3);
         assertThat(List.of(failed, repeating)).allSatisfy(row -> {
             assertThat(TimerRows.jsonOf(row)).isEqualTo(JSON);
-            assertThat(TimerRows.withJson(row, JSON)).isEqualTo(row);
+            assertThat(TimerRows.notesOf(TimerRows.withJson(row, JSON)))
+                    .isEqualTo(TimerRows.notesOf(row).without(TimerRows.ERROR));
             assertThat(TimerRows.notesOf(row).path(TimerRows.ERROR).asText()).endsWith("}\n{");
         });
     }

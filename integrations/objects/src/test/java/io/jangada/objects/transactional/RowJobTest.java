@@ -254,6 +254,15 @@ final class RowJobTest {
     }
 
     @Test
+    void aMigrationErasesTheErrorOfAJobBecauseItCanHaveDroppedValues() throws IOException {
+        stuck();
+
+        Replicated<NextBank> bank = one.start(0, renamed(new CompletableFuture<>()));
+
+        assertThat(bank.scheduled(1).join()).allMatch(job -> job.lastError() == null);
+    }
+
+    @Test
     void aJobWaitsForItsOperatorAfterItsKeysAreConverted() throws IOException {
         stuck();
         Replicated.Builder<Bank> reversed = builder()

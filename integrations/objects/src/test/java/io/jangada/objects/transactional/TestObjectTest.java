@@ -88,6 +88,27 @@ final class TestObjectTest {
         }
     }
 
+    record Leave(int id) implements Action, Command<Club, Boolean> {
+        @Override
+        public Boolean applyTo(Club club, CommandContext context) {
+            return club.names.remove(id) != null;
+        }
+    }
+
+    record Purge() implements Action, RowJob<Club, Integer, String> {
+        @Override
+        public Map<Integer, String> rows(Club club) {
+            return club.names;
+        }
+
+        @Override
+        public void visit(Club club, Integer id, String name, CommandContext context) {
+            if (id > 20) {
+                club.names.remove(id);
+            }
+        }
+    }
+
     private final TestObject<Club> club = TestObject.of(builder());
 
     private static Replicated.Builder<Club> builder() {
@@ -160,6 +181,20 @@ final class TestObjectTest {
         assertThat(club.<Map<Integer, String>>read(state -> state.names)).containsOnlyKeys(0, 1);
         assertThat(ticks()).isZero();
         assertThat(club.takeEvents()).isEmpty();
+    }
+
+    @Test
+    void aJobAndACommandWithAKeyRemoveRowsFromAFullState() {
+        TestObject<Club> full = TestObject.of(builder().maxStateBytes(100_000));
+        assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> full.execute(new Join(i + "-", 1))))
+                .hasMessageContaining("maxStateBytes");
+
+        assertThat(full.execute("leave 1", new Leave(1))).isTrue();
+        assertThatThrownBy(() -> full.execute(new Join("a".repeat(300), 1)))
+                .hasMessageContaining("maxStateBytes");
+        full.execute(new Purge());
+
+        assertThat(full.<Map<Integer, String>>read(state -> state.names)).hasSize(20);
     }
 
     @Test
