@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class HandedWork {
 
     private final HandedQueue queue;
     private final OutcomeMachine machine;
+    private final LongSupplier nanoTime;
     private final byte[] ownTerm;
 
     /** For each session with an uncommitted command, the latest sequence number that has run. */
@@ -43,10 +45,19 @@ final class HandedWork {
     /** The requests in the log up to this number run before the waiting ones, because they can be earlier calls. */
     private long lastLogged;
 
-    /** Doubles with each announcement, because each costs a commit, and a group is rejected as a whole. */
+    /** A group costs a commit, and is rejected as a whole. So its size doubles while it runs faster than that commit. */
     private int groupSize = 1;
 
-    HandedWork(HandedQueue queue, OutcomeMachine machine) {
+    /** The time of the latest announcement, or of the start of the latest announced command. */
+    private long sinceNanos;
+
+    /** The wait for the latest announcement, which is negative until its end, and the time of its commands. */
+    private long waitedNanos = -1;
+
+    private long ranNanos;
+
+    HandedWork(HandedQueue queue, OutcomeMachine machine, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.queue = queue;
         this.machine = machine;
         this.ownTerm = ByteBuffer.allocate(Long.BYTES).putLong(queue.term).array();
@@ -96,12 +107,23 @@ final class HandedWork {
             return waiting.element().kind == Kind.REPEATED ? Clearance.ANNOUNCE : Clearance.RUN;
         } else if (!Arrays.equals(announcer, ownTerm)) {
             return Clearance.REJECT;
+        } else if (!committed.data().table(ANNOUNCED).rows().containsKey(work.id)) {
+            return Clearance.WAIT;
         }
-        return committed.data().table(ANNOUNCED).rows().containsKey(work.id) ? Clearance.RUN : Clearance.WAIT;
+        long nowNanos = nanoTime.getAsLong();
+        waitedNanos = waitedNanos < 0 ? nowNanos - sinceNanos : waitedNanos;
+        sinceNanos = nowNanos;
+        return Clearance.RUN;
     }
 
     /** Returns changes that announce the next repeated requests, and remove the rows that no caller can need. */
     List<TableSet.Change> announce(TableSet data, long maxBytes) {
+        if (waitedNanos >= 0) {
+            groupSize = Math.clamp(ranNanos > waitedNanos ? groupSize / 2 : 2L * groupSize, 1, MAX_GROUP_COMMANDS);
+        }
+        sinceNanos = nanoTime.getAsLong();
+        waitedNanos = -1;
+        ranNanos = 0;
         SharedTree<byte[]> announced = data.table(ANNOUNCED).rows();
         List<TableSet.Change> changes = new ArrayList<>();
         waiting.stream()
@@ -112,7 +134,6 @@ final class HandedWork {
         announced.keySet().stream()
                 .filter(id -> !isOpen(Name.of(id)))
                 .forEach(id -> changes.add(new TableSet.Change(ANNOUNCED, id, null)));
-        groupSize = Math.min(2 * groupSize, MAX_GROUP_COMMANDS);
         return changes.subList(0, Math.clamp(maxBytes / changes.getFirst().size(), 1, changes.size()));
     }
 
@@ -121,6 +142,7 @@ final class HandedWork {
         if (!data.table(ANNOUNCED).rows().containsKey(work.id)) {
             return effect;
         }
+        ranNanos += nanoTime.getAsLong() - sinceNanos;
         List<TableSet.Change> changes = new ArrayList<>(effect.changes);
         changes.add(new TableSet.Change(ANNOUNCED, work.id, null));
         return new CommandEffect(effect.reply, changes, effect.events);

@@ -124,7 +124,7 @@ public final class TransactionRunner {
         this.limit = new StateLimit(machine, bounds.stateBytes);
         this.inherited = new InheritedWork(machine, leadership.term());
         this.queue = queue;
-        this.handed = new HandedWork(queue, machine);
+        this.handed = new HandedWork(queue, machine, surroundings.clock()::nanoTime);
     }
 
     /** Begins the work, which ends with the leadership. */

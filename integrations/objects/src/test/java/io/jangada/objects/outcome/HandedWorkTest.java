@@ -1,0 +1,62 @@
+package io.jangada.objects.outcome;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.core.model.NodeId;
+import io.jangada.objects.outcome.InheritedWork.Clearance;
+import io.jangada.session.SessionCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The end of a leadership rejects the announced commands, so a group must not last long. */
+final class HandedWorkTest {
+    private static final int COMMANDS = 63;
+
+    private long nowNanos;
+
+    /** Runs repeated commands, and returns the sizes of their groups. */
+    private List<Integer> groups(long commitNanos, long commandNanos) {
+        OutcomeMachine machine = new OutcomeMachine();
+        machine.apply(1, 1, SessionCommand.open(1));
+        HandedQueue queue = new HandedQueue(1, 1 << 20, reply -> {});
+        var ticket = new HandedRequest.Ticket(new HandedRequest.Origin(NodeId.of(1), 1), 1, 1);
+        for (int sequence = 1; sequence <= COMMANDS; sequence++) {
+            var name = new HandedRequest.Name(1, sequence);
+            queue.add(new HandedRequest(HandedRequest.Kind.REPEATED, ticket, name, 0, new byte[2], 0));
+        }
+        HandedWork handed = new HandedWork(queue, machine, () -> nowNanos);
+        List<Integer> sizes = new ArrayList<>();
+        TableSet data = TableSet.EMPTY;
+        for (int done = 0; done < COMMANDS; ) {
+            ObjectVersion committed = ObjectVersion.initial(data, Map.of(), 1);
+            HandedRequest next = requireNonNull(handed.next(committed, null));
+            PendingWork work = PendingWork.handed(next.name.id(), 0, next.request);
+            if (handed.clearanceOf(work, data, committed) == Clearance.ANNOUNCE) {
+                List<TableSet.Change> changes = handed.announce(data, 1 << 20);
+                sizes.add(changes.size());
+                data = data.with(changes);
+                nowNanos += commitNanos;
+            } else {
+                nowNanos += commandNanos;
+                data = data.with(handed.completed(work, CommandEffect.none(new byte[0]), data).changes);
+                HandedRequest _ = handed.take();
+                done++;
+            }
+        }
+        return sizes;
+    }
+
+    @Test
+    void groupsOfFastCommandsDouble() {
+        assertThat(groups(1_000, 1)).containsExactly(1, 2, 4, 8, 16, 32);
+    }
+
+    @Test
+    void aGroupRunsAboutAsLongAsItsAnnouncementTakes() {
+        assertThat(groups(2, 30)).containsOnly(1);
+        assertThat(groups(100, 30)).contains(4).allMatch(size -> size <= 4);
+    }
+}
