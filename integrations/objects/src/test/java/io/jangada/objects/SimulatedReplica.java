@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -28,8 +29,10 @@ public final class SimulatedReplica<S> {
     final ObjectMember<S> member;
     private final Executor callbacks;
     private final Duration keyLifetime;
+    private Consumer<Runnable> arrivals = Runnable::run;
 
-    private record Services(LocalNode<?> node, FolderBackups backups) implements SchemaKeeper.Services {
+    private record Services(LocalNode<?> node, FolderBackups backups, Consumer<Runnable> arrivals)
+            implements SchemaKeeper.Services {
         @Override
         public Path backUpBeforeReplacing(String name) throws IOException {
             return backups.backUpBeforeReplacing(name);
@@ -42,7 +45,9 @@ public final class SimulatedReplica<S> {
 
         @Override
         public MemberLink link(BiConsumer<NodeId, byte[]> receiver) {
-            return new MemberLink(node.link(receiver), node.raftConfig());
+            return new MemberLink(
+                    node.link((sender, message) -> arrivals.accept(() -> receiver.accept(sender, message))),
+                    node.raftConfig());
         }
 
         @Override
@@ -67,7 +72,8 @@ public final class SimulatedReplica<S> {
             FolderBackups backups) {
         OutcomeMachine machine = new OutcomeMachine();
         LocalNode<SessionReply<byte[]>> node = (LocalNode<SessionReply<byte[]>>) startNode.apply(machine);
-        member = new ObjectMember<>(node, machine, builder.setup(), surroundings, new Services(node, backups));
+        Services services = new Services(node, backups, arrival -> arrivals.accept(arrival));
+        member = new ObjectMember<>(node, machine, builder.setup(), surroundings, services);
         callbacks = surroundings.threads();
         keyLifetime = builder.keyLifetime;
     }
@@ -75,6 +81,11 @@ public final class SimulatedReplica<S> {
     /** Compares the classes with the data, as {@link Replicated.Builder#start} does. */
     public void start() {
         member.start(false);
+    }
+
+    /** Sets the code that delivers each message of a {@link MemberLink}. It may do so never, late or repeatedly. */
+    public void deliverWith(Consumer<Runnable> delivery) {
+        arrivals = delivery;
     }
 
     public RaftNode<?> node() {

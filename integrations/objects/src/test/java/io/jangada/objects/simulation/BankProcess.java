@@ -20,6 +20,7 @@ import io.jangada.objects.simulation.BankProgram.Ending;
 import io.jangada.objects.simulation.BankProgram.Order;
 import io.jangada.objects.simulation.BankProgram.Receipt;
 import io.jangada.objects.simulation.BankReleases.Ledger;
+import io.jangada.session.SessionClock;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.virtual.VirtualNode;
 import io.jangada.testkit.virtual.VirtualProcess;
@@ -37,6 +38,8 @@ final class BankProcess {
 
     private static final long COMMAND_NANOS = 500 * MILLI;
     private static final long DEADLINE_NANOS = 4 * SECOND;
+    private static final List<Integer> SHORT_DEADLINES_MILLIS = List.of(300, 300, 700);
+    private static final int MAX_CLOCK_READINGS = 100_000;
 
     private static final List<Ending> TIMER_ENDINGS =
             List.of(Ending.SLOW, Ending.HANGS, Ending.TOO_LARGE, Ending.THROWS, Ending.THROWS_ERROR);
@@ -46,6 +49,10 @@ final class BankProcess {
 
     final Folder folder;
     final boolean second;
+
+    /** Whether a proposal times out on a slow link, although it commits. */
+    final boolean hasShortTimeout;
+
     final VirtualProcess process;
     final SimulatedReplica<Ledger> replica;
 
@@ -62,17 +69,32 @@ final class BankProcess {
         this.history = run.history;
         this.folder = folder;
         this.second = second;
+        hasShortTimeout = run.hasShortDeadlines || random.chance(0.3);
         process = new VirtualProcess(run.time);
         process.shiftWallClock(random.between(-500, 500));
         run.wrongClock.started(folder.id, process);
         long lagNanos = random.pick(List.of(MILLI / 10, MILLI, 15 * MILLI));
         Surroundings surroundings = new Surroundings(
-                process, task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
+                new CountingClock(), task -> process.after(random.exponential(lagNanos), task), ProcessOutside::new);
         NodeConfig config = config();
         replica = new SimulatedReplica<>(
                 builder(second), machine -> folder.disk.start(process, config, machine), surroundings);
+        replica.deliverWith(this::arrive);
         Observation _ = replica.node()
                 .whileLeading(term -> history.leaderships.add(() -> process.isAlive() && term.isActive()));
+    }
+
+    /** Delivers a handed command or its reply. The network alone delays and repeats too few of them. */
+    private void arrive(Runnable message) {
+        if (run.hasFaults() && run.hasShortDeadlines && random.chance(0.2)) {
+            process.after(random.between(300, 400) * MILLI, message);
+            return;
+        }
+        message.run();
+        if (run.hasFaults() && random.chance(run.hasShortDeadlines ? 0.8 : 0.2)) {
+            long nanos = random.chance(0.3) ? random.exponential(20 * MILLI) : random.between(300, 600) * MILLI;
+            process.after(nanos, message);
+        }
     }
 
     private NodeConfig config() {
@@ -87,7 +109,7 @@ final class BankProcess {
                 Options.DEFAULT);
         // Low limits let an outcome fail while the leader stays, and a short timeout also while the outcome commits.
         return NodeConfig.of(raft)
-                .withRequestTimeout(Duration.ofMillis(random.chance(0.3) ? 150 : 5_000))
+                .withRequestTimeout(Duration.ofMillis(hasShortTimeout ? 150 : 5_000))
                 .withSnapshots(new SnapshotPolicy(random.between(10, 120), Long.MAX_VALUE));
     }
 
@@ -101,6 +123,7 @@ final class BankProcess {
         if (random.chance(0.3)) {
             builder.onChange(bank -> history.sawStale(View.of(bank)));
         }
+        long deadlineNanos = run.hasShortDeadlines ? random.pick(SHORT_DEADLINES_MILLIS) * MILLI : DEADLINE_NANOS;
         return builder.commands(BankProgram.Book.class, BankServices.Open.class, BankServices.Pay.class)
                 .commands(BankServices.Tick.class, BankServices.Start.class, BankServices.Count.class)
                 .keyLifetime(Duration.ofMillis(run.services.keyMillis))
@@ -109,7 +132,7 @@ final class BankProcess {
                 .onRowChange(Ledger::accounts, (key, row) -> rowChanged("cents " + key, row == null ? 0 : row.cents()))
                 .commandTimeLimit(Duration.ofNanos(COMMAND_NANOS))
                 .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1))
-                        .withDeadline(Duration.ofNanos(DEADLINE_NANOS)));
+                        .withDeadline(Duration.ofNanos(deadlineNanos)));
     }
 
     private void rowChanged(String key, long cents) {
@@ -120,6 +143,7 @@ final class BankProcess {
     private void deliver(long id, BankProgram.Notice notice) throws IOException {
         if ((run.hasFaults() && random.chance(0.1)) || (run.refusesTags() && notice instanceof BankProgram.Tagged)) {
             history.seen.add("listener fails");
+            run.mayDropEvent(this);
             throw new IOException("The receiver is unreachable");
         }
         history.require(run.wrongClock.isPast(id / 1_000), "event " + id + " has an id from a wrong clock");
@@ -151,6 +175,8 @@ final class BankProcess {
             bank.removeCard(1);
             bank.nextPosition();
             history.require(bank.indexesAgree(), "an index lacks the changes of its query");
+            bank.add(0, 1);
+            history.require(bank.indexesAgree(), "an index lacks a change after a lookup");
             if (hangs) {
                 run.threads.block(process, 2 * DEADLINE_NANOS);
             }
@@ -158,6 +184,27 @@ final class BankProcess {
         });
         history.read(level.equals(ReadLevel.LINEARIZABLE), result);
         return result;
+    }
+
+    /** Reports endless work, which takes no virtual time and would stall the seed. */
+    private final class CountingClock implements SessionClock {
+        private int readings;
+
+        @Override
+        public long nanoTime() {
+            history.require(++readings != MAX_CLOCK_READINGS, "a member works without end");
+            return process.nanoTime();
+        }
+
+        @Override
+        public long epochMillis() {
+            return process.epochMillis();
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            process.after(delayNanos, task);
+        }
     }
 
     private final class ProcessOutside extends BankProgram.Outside {
@@ -168,7 +215,8 @@ final class BankProcess {
             Ending ending = order.ending();
             if (ending == Ending.VARIES) {
                 List<Ending> endings = order.id() < 0 ? TIMER_ENDINGS : run.endings;
-                ending = run.hasFaults() && random.chance(0.5) ? random.pick(endings) : Ending.RETURNS;
+                Ending unusual = order.id() < 0 && random.chance(0.5) ? Ending.THROWS : random.pick(endings);
+                ending = run.hasFaults() && random.chance(0.5) ? unusual : Ending.RETURNS;
             }
             run.wrongClock.commandRuns();
             return history.begin(order, ending);
@@ -183,7 +231,7 @@ final class BankProcess {
             } else if (run.hasFaults() && random.chance(0.2)) {
                 run.threads.block(process, random.exponential(10 * MILLI));
             }
-            run.mayEndLeadership(BankProcess.this);
+            run.mayEndLeadership(BankProcess.this, 0.03);
             return token;
         }
 
@@ -204,7 +252,7 @@ final class BankProcess {
                 }
                 default -> {}
             }
-            TransactionRun.Fault fault = run.mayEndLeadership(BankProcess.this);
+            TransactionRun.Fault fault = run.mayEndLeadership(BankProcess.this, 0.08);
             if (fault != null && attempt.ending() == Ending.RETURNS && !bank.hasDuplicate()) {
                 history.endangered.put(attempt.token(), fault);
             }

@@ -49,6 +49,7 @@ final class TransactionRun {
 
     private static final int BURSTS = 12;
     private static final int PIPELINED_CALLS = 6;
+    private static final int CROWD_READS = 4;
     private static final long RECOVERY_NANOS = 120 * SECOND;
 
     enum Fault {
@@ -76,6 +77,9 @@ final class TransactionRun {
     final ServiceHistory services;
     final VirtualNetwork network;
 
+    /** Whether calls end within a fault, so that they can report that they had no effect. */
+    final boolean hasShortDeadlines;
+
     /** The unusual endings of this seed. */
     final List<Ending> endings = new ArrayList<>(List.of(Ending.SLOW));
 
@@ -94,6 +98,7 @@ final class TransactionRun {
         pipelines = random.fork("pipelines");
         services = new ServiceHistory(history, random.pick(List.of(500, 3_000)));
         network = new VirtualNetwork(time, random, random.pick(List.of(MILLI, 5 * MILLI, 15 * MILLI)));
+        hasShortDeadlines = random.chance(0.3);
         network.observe(message -> {
             if (message instanceof SnapshotRequest) {
                 history.seen.add("snapshot sent");
@@ -102,7 +107,7 @@ final class TransactionRun {
         Stream.of(Fault.values()).filter(any -> random.chance(0.6)).forEach(faults::add);
         Stream.of(Ending.values())
                 .filter(each -> !each.canCommit() && each != Ending.VARIES)
-                .filter(each -> random.chance(each == Ending.ENDS_JVM ? 0.25 : 0.7))
+                .filter(each -> random.chance(each == Ending.ENDS_JVM ? (hasShortDeadlines ? 0.1 : 0.5) : 0.7))
                 .forEach(endings::add);
     }
 
@@ -157,18 +162,21 @@ final class TransactionRun {
 
     private void disturb() {
         network.startFaults();
-        leadershipsToEnd = random.between(0, 4);
+        leadershipsToEnd = random.between(3, 6);
         long atNanos = 0;
         for (int burst = 0; burst < BURSTS; burst++) {
             long spreadNanos = random.pick(List.of(MILLI, 30 * MILLI, 200 * MILLI));
-            for (long left = random.between(1, 10); left > 0; left--) {
+            for (long left = random.between(1, 8); left > 0; left--) {
                 time.after(atNanos + random.exponential(spreadNanos), () -> call(random.pick(members)));
             }
             for (long left = random.between(0, 2); left > 0; left--) {
                 time.after(atNanos + random.exponential(spreadNanos), () -> callService(anyMember()));
             }
-            if (pipelines.chance(0.25)) {
+            if (pipelines.chance(hasShortDeadlines ? 0.5 : 0.25)) {
                 pipeline(atNanos);
+            }
+            if (random.chance(0.2)) {
+                time.after(atNanos + random.exponential(spreadNanos), () -> crowd(anyMember()));
             }
             // Most faults hit while the calls of the burst are in flight.
             if (random.chance(0.7)) {
@@ -178,16 +186,38 @@ final class TransactionRun {
             atNanos += random.exponential(600 * MILLI);
         }
         if (endings.contains(Ending.ENDS_JVM)) {
-            time.after(random.between(0, atNanos), () -> submit(anyMember(), Ending.ENDS_JVM));
+            time.after(random.between(0, atNanos), this::endJvms);
         }
         threads.runUntil(() -> false, atNanos + SECOND / 2);
+    }
+
+    /** Sends a command that ends the JVM, if possible from a client, which survives and repeats it. */
+    private void endJvms() {
+        BankClient client = clients.isEmpty() ? null : clients.getFirst();
+        if (client != null && random.chance(0.8)) {
+            client.execute(order(false, Ending.ENDS_JVM, TimerUse.NONE));
+        } else {
+            submit(anyMember(), Ending.ENDS_JVM);
+        }
+    }
+
+    /** Opens so many reads that later ones are shared, and reads again when another member has a result. */
+    private void crowd(BankProcess member) {
+        for (int left = CROWD_READS; left > 0; left--) {
+            whileFaults(member, () -> member.read(ReadLevel.LINEARIZABLE, false));
+        }
+        BankProcess writer = anyMember();
+        Runnable read = () -> whileFaults(member, () -> member.read(ReadLevel.LINEARIZABLE, false));
+        time.after(
+                random.exponential(30 * MILLI),
+                () -> whileFaults(writer, () -> writer.execute(plainOrder()).thenRun(read)));
     }
 
     /** Lets one member or client call at short intervals without waiting, for about as long as a fault lasts. */
     private void pipeline(long startNanos) {
         int slot = pipelines.below(members.size() + clients.size());
         long atNanos = startNanos;
-        for (int left = PIPELINED_CALLS; left > 0; left--) {
+        for (int left = hasShortDeadlines ? PIPELINED_CALLS / 2 : PIPELINED_CALLS; left > 0; left--) {
             time.after(atNanos, () -> {
                 if (slot < members.size()) {
                     BankProcess member = members.get(slot);
@@ -196,7 +226,7 @@ final class TransactionRun {
                     clients.get(slot - members.size()).execute(plainOrder());
                 }
             });
-            atNanos += pipelines.exponential(100 * MILLI);
+            atNanos += pipelines.exponential(hasShortDeadlines ? MILLI : 100 * MILLI);
         }
     }
 
@@ -243,7 +273,7 @@ final class TransactionRun {
     private void call(BankProcess member) {
         if (random.chance(0.2)) {
             ReadLevel level = random.chance(0.6) ? ReadLevel.LINEARIZABLE : ReadLevel.LOCAL;
-            whileFaults(member, () -> member.read(level, random.chance(0.1)));
+            whileFaults(member, () -> member.read(level, random.chance(0.2)));
         } else {
             Ending usual = random.chance(0.6) ? Ending.RETURNS : Ending.VARIES;
             submit(member, random.chance(0.1) ? random.pick(endings) : usual);
@@ -278,21 +308,44 @@ final class TransactionRun {
 
     /** Sometimes ends the leadership of a member that has just run a command. Returns the fault, or null. */
     @Nullable
-    Fault mayEndLeadership(BankProcess leader) {
-        if (!hasFaults || leadershipsToEnd == 0 || !random.chance(0.04)) {
+    Fault mayEndLeadership(BankProcess leader, double chance) {
+        if (!hasFaults || leadershipsToEnd == 0 || !random.chance(chance)) {
             return null;
         }
         leadershipsToEnd--;
+        if (leader.hasShortTimeout && random.chance(0.4)) {
+            // The leader discards the outcome after its timeout, and runs another command before it commits.
+            inject(Fault.SLOW_LINK, leader);
+            time.after(random.between(360, 420) * MILLI, () -> submit(leader, Ending.RETURNS));
+            return null;
+        } else if (hasShortDeadlines && random.chance(0.8)) {
+            // The outcome can commit, but its leader gets no answer, and its callers reach no other leader.
+            inject(Fault.SLOW_LINK, leader);
+            time.after(random.exponential(20 * MILLI), () -> {
+                inject(Fault.PARTITION, leader);
+                inject(Fault.STEP_DOWN, leader);
+            });
+            return null;
+        }
         Fault fault = random.pick(List.of(Fault.CRASH, Fault.PARTITION, Fault.TRANSFER));
-        if (fault != Fault.CRASH && random.chance(0.6)) {
+        if (fault != Fault.CRASH && random.chance(0.8)) {
             // After the proposal, the outcome would usually reach a follower.
             inject(fault, leader);
-            threads.block(leader.process, random.exponential(20 * MILLI));
+            // This command fails on top of the endangered outcome, so its exception must wait for that commit.
+            time.after(0, () -> submit(leader, Ending.THROWS));
+            threads.block(leader.process, random.between(5, 80) * MILLI);
         } else {
             long meanNanos = random.pick(List.of(MILLI / 20, MILLI, 10 * MILLI));
             time.after(random.exponential(meanNanos), () -> inject(fault, leader));
         }
         return fault;
+    }
+
+    /** Sometimes drops an event whose listener has failed, because few events wait at other times. */
+    void mayDropEvent(BankProcess leader) {
+        if (faults.contains(Fault.DROP_EVENT) && random.chance(0.2)) {
+            time.after(0, () -> inject(Fault.DROP_EVENT, leader));
+        }
     }
 
     private void inject(Fault fault) {
@@ -375,6 +428,9 @@ final class TransactionRun {
 
     /** Watches the members, and replaces those that have lost their disk. */
     private void operate() {
+        if (!history.violations.isEmpty()) {
+            throw new AssertionError(history.violations.getFirst());
+        }
         running().filter(each -> !each.process.isPaused()).forEach(member -> {
             NodeStatus status = member.replica.node().status();
             if (status.failure() != null || status.isSuspect(member.folder.id())) {
