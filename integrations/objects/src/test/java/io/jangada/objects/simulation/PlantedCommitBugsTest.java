@@ -42,8 +42,7 @@ final class PlantedCommitBugsTest {
                 NO_EFFECT),
         NO_CHECK_OF_THE_PREDECESSOR(
                 "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 8, WRONG_STATE),
-        NO_ANNOUNCEMENT(
-                "outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 7, THIRD_JVM),
+        NO_ANNOUNCEMENT("outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 7, THIRD_JVM),
         AN_ANNOUNCEMENT_NEED_NOT_COMMIT("outcome/HandedWork", ": Clearance.WAIT", ": Clearance.RUN", 5, THIRD_JVM),
         A_DUPLICATE_IN_FLIGHT_RUNS(
                 "outcome/HandedWork", " || (isOpen(reply) && first.name.sequence() <= latest)", "", 2, SECOND_RUN),
@@ -97,6 +96,8 @@ final class PlantedCommitBugsTest {
                 "",
                 461,
                 NO_EFFECT),
+        DISCARDED_COMMANDS_COUNT_AS_RUN(
+                "outcome/HandedWork", "ahead.clear();", "", 246, "the journal has each result|after a later call"),
         A_COMMAND_OVERTAKES_A_LOST_ONE(
                 "outcome/HandedWork",
                 "first.acknowledged, latest)",
