@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The end of a leadership rejects the announced commands, so a group must not last long. */
 final class HandedWorkTest {
     private static final int COMMANDS = 63;
+    private static final HandedRequest.Ticket TICKET =
+            new HandedRequest.Ticket(new HandedRequest.Origin(NodeId.of(1), 1), 1, 1);
 
     private long nowNanos;
 
@@ -22,10 +23,9 @@ final class HandedWorkTest {
         OutcomeMachine machine = new OutcomeMachine();
         machine.apply(1, 1, SessionCommand.open(1));
         HandedQueue queue = new HandedQueue(1, 1 << 20, reply -> {});
-        var ticket = new HandedRequest.Ticket(new HandedRequest.Origin(NodeId.of(1), 1), 1, 1);
         for (int sequence = 1; sequence <= COMMANDS; sequence++) {
             var name = new HandedRequest.Name(1, sequence);
-            queue.add(new HandedRequest(HandedRequest.Kind.REPEATED, ticket, name, 0, new byte[2], 0));
+            queue.add(new HandedRequest(HandedRequest.Kind.REPEATED, TICKET, name, 0, new byte[2], 0));
         }
         HandedWork handed = new HandedWork(queue, machine, () -> nowNanos);
         List<Integer> sizes = new ArrayList<>();
@@ -49,11 +49,26 @@ final class HandedWorkTest {
         return sizes;
     }
 
+    /** The query can have overtaken its command, which then still runs. */
+    @Test
+    void theAnswerToAQueryDoesNotSayThatItsCommandHadNoEffect() {
+        List<HandedRequest> replies = new ArrayList<>();
+        HandedQueue queue = new HandedQueue(1, 1 << 20, replies::add);
+        var name = new HandedRequest.Name(1, 1);
+        queue.add(new HandedRequest(HandedRequest.Kind.QUERY, TICKET, name, 0, new byte[0], 0));
+
+        assertThat(new HandedWork(queue, new OutcomeMachine(), () -> 0).next(ObjectVersion.EMPTY, null))
+                .isNull();
+
+        assertThat(replies).map(reply -> reply.kind).containsExactly(HandedRequest.Kind.LOST);
+    }
+
     @Test
     void groupsOfFastCommandsDouble() {
         assertThat(groups(1_000, 1)).containsExactly(1, 2, 4, 8, 16, 32);
     }
 
+    /** The end of a leadership rejects the announced commands, so a group must not last long. */
     @Test
     void aGroupRunsAboutAsLongAsItsAnnouncementTakes() {
         assertThat(groups(2, 30)).containsOnly(1);

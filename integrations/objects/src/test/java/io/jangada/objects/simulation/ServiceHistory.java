@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.objects.CommandFailedException;
+import io.jangada.objects.KeyReusedException;
 import io.jangada.objects.simulation.BankServices.Audit;
 import io.jangada.objects.simulation.BankServices.Kind;
 import io.jangada.objects.simulation.BankServices.Pay;
@@ -57,13 +58,13 @@ final class ServiceHistory {
                 claims.add(Map.entry(
                         pay + " returns " + audit,
                         holdsKey.and(row -> row.equals(audit) && row.number() == pay.cents())));
-            } else if (String.valueOf(failure.getMessage()).contains("differs from it")) {
+            } else if (failure instanceof KeyReusedException) {
                 history.seen.add("rejected: key");
                 claims.add(Map.entry(
                         pay + " is rejected",
                         holdsKey.and(row -> row.number() != pay.cents() && row.token() <= lastToken)));
             }
-            boolean isFinal = failure instanceof CommandFailedException || failure instanceof CommandRejectedException;
+            boolean isFinal = failure instanceof CommandFailedException || failure instanceof CommandRejectedException || failure instanceof KeyReusedException;
             history.require(failure == null || isFinal || failure instanceof RaftException, pay + ": " + failure);
             if (isFinal || (failure instanceof RaftException known && known.hadNoEffect())) {
                 calls.merge(pay, -1, Integer::sum);
