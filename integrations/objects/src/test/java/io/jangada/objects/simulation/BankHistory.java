@@ -46,8 +46,14 @@ final class BankHistory {
     /** For each leadership in the order of their starts, whether its member still acts as the leader. */
     final List<BooleanSupplier> leaderships = new ArrayList<>();
 
+    /** The term of the latest leadership. */
+    long latestTerm;
+
     /** The tokens of the runs after which a fault has hit their leader at once. */
     final Map<Long, TransactionRun.Fault> endangered = new HashMap<>();
+
+    /** The tokens of the runs that have waited for such a fault. */
+    final Set<Long> blocked = new HashSet<>();
 
     /** The orders with a run that has ended with a duplicate in the unique index. */
     final Set<Long> duplicates = new HashSet<>();
@@ -101,6 +107,9 @@ final class BankHistory {
         long endedBefore = leaderships.subList(0, leaderships.size() - 1).stream()
                 .filter(leads -> !leads.getAsBoolean())
                 .count();
+        // A member with another term can hand the command to a leader that has ended, or that never starts its work.
+        boolean mayUseOtherLeader = caller instanceof BankProcess member
+                && member.replica.node().status().raft().term() != latestTerm;
         long start = ++clock;
         invoked.put(order.id(), start);
         result.whenComplete((receipt, failure) -> {
@@ -114,7 +123,7 @@ final class BankHistory {
                     seen.add("caller survives two JVMs");
                 }
                 if (String.valueOf(failure.getMessage()).contains("Two leaders have stopped")) {
-                    blamed(order, leaderships.size() - 1 - endedBefore);
+                    blamed(order, leaderships.size() - 1 - endedBefore + (mayUseOtherLeader ? 1 : 0));
                 }
             }
         });
@@ -154,7 +163,9 @@ final class BankHistory {
         if (message.contains("Two leaders have stopped")) {
             return "two leaders";
         } else if (message.contains("has not returned")) {
-            return endings.contains(Ending.HANGS) || endings.contains(Ending.SLOW) ? "time" : null;
+            // A fault can keep an endangered run open, and a pause of its process then exceeds the limit.
+            boolean isEndangered = attemptsOf(order).anyMatch(each -> blocked.contains(each.token()));
+            return endings.contains(Ending.HANGS) || endings.contains(Ending.SLOW) || isEndangered ? "time" : null;
         } else if (message.contains("do not fit")) {
             return endings.contains(Ending.TOO_LARGE) ? "size" : null;
         } else if (message.contains("is unique")) {

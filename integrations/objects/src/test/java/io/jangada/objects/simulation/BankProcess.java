@@ -81,7 +81,10 @@ final class BankProcess {
                 builder(second), machine -> folder.disk.start(process, config, machine), surroundings);
         replica.deliverWith(this::arrive);
         Observation _ = replica.node()
-                .whileLeading(term -> history.leaderships.add(() -> process.isAlive() && term.isActive()));
+                .whileLeading(term -> {
+                    history.latestTerm = Math.max(history.latestTerm, term.term());
+                    history.leaderships.add(() -> process.isAlive() && term.isActive());
+                });
     }
 
     /** Delivers a handed command or its reply. The network alone delays and repeats too few of them. */
@@ -252,7 +255,12 @@ final class BankProcess {
                 }
                 default -> {}
             }
+            history.blocked.add(attempt.token());
+            long startNanos = run.time.now();
             TransactionRun.Fault fault = run.mayEndLeadership(BankProcess.this, 0.08);
+            if (run.time.now() == startNanos) {
+                history.blocked.remove(attempt.token());
+            }
             if (fault != null && attempt.ending() == Ending.RETURNS && !bank.hasDuplicate()) {
                 history.endangered.put(attempt.token(), fault);
             }
