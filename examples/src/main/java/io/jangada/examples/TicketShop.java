@@ -180,7 +180,8 @@ public final class TicketShop {
             Email buyer = new Email(String.valueOf(headers.getFirst("Buyer")));
             String key = checked("header Idempotency-Key", headers.getFirst("Idempotency-Key"), "[!-~]{1,64}");
             // All callers share one set of keys, so the prefix limits a key to its buyer.
-            return shop.execute(buyer.text + " " + key, new Take(number, buyer, buy)).join();
+            return shop.execute(buyer.text + " " + key, new Take(number, buyer, buy))
+                    .join();
         }
 
         Answer ticket(String code) {

@@ -45,7 +45,9 @@ final class HandedWork {
     /** The requests in the log up to this number run before the waiting ones, because they can be earlier calls. */
     private long lastLogged;
 
-    /** A group costs a commit, and is rejected as a whole. So its size doubles while it runs faster than that commit. */
+    /**
+     * A group costs a commit, and is rejected as a whole. So its size doubles while it runs faster than that commit.
+     */
     private int groupSize = 1;
 
     /** The time of the latest announcement, or of the start of the latest announced command. */

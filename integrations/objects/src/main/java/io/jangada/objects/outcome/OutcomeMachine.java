@@ -6,10 +6,10 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.NodeFailedException;
+import io.jangada.api.internal.ExecutesAhead;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
-import io.jangada.api.internal.ExecutesAhead;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -126,7 +126,8 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     @Nullable
     SessionReply<byte[]> replyTo(HandedRequest.Name name, long acknowledged, long ahead) {
         synchronized (sessions) {
-            return (SessionReply<byte[]>) requireNonNull(requests.table).replyTo(name.session(), name.sequence(), acknowledged, ahead);
+            return (SessionReply<byte[]>)
+                    requireNonNull(requests.table).replyTo(name.session(), name.sequence(), acknowledged, ahead);
         }
     }
 

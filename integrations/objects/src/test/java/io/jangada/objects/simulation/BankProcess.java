@@ -80,11 +80,10 @@ final class BankProcess {
         replica = new SimulatedReplica<>(
                 builder(second), machine -> folder.disk.start(process, config, machine), surroundings);
         replica.deliverWith(this::arrive);
-        Observation _ = replica.node()
-                .whileLeading(term -> {
-                    history.latestTerm = Math.max(history.latestTerm, term.term());
-                    history.leaderships.add(() -> process.isAlive() && term.isActive());
-                });
+        Observation _ = replica.node().whileLeading(term -> {
+            history.latestTerm = Math.max(history.latestTerm, term.term());
+            history.leaderships.add(() -> process.isAlive() && term.isActive());
+        });
     }
 
     /** Delivers a handed command or its reply. The network alone delays and repeats too few of them. */

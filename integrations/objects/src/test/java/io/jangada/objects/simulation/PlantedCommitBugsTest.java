@@ -43,24 +43,18 @@ final class PlantedCommitBugsTest {
         NO_CHECK_OF_THE_PREDECESSOR(
                 "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 8, WRONG_STATE),
         NO_ANNOUNCEMENT("outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 7, THIRD_JVM),
-        AN_ANNOUNCEMENT_NEED_NOT_COMMIT("outcome/HandedWork", "return Clearance.WAIT;", "return Clearance.RUN;", 5, THIRD_JVM),
+        AN_ANNOUNCEMENT_NEED_NOT_COMMIT(
+                "outcome/HandedWork", "return Clearance.WAIT;", "return Clearance.RUN;", 5, THIRD_JVM),
         A_DUPLICATE_IN_FLIGHT_RUNS(
                 "outcome/HandedWork", " || (isOpen(reply) && first.name.sequence() <= latest)", "", 2, SECOND_RUN),
-        A_REPLY_BEFORE_THE_COMMIT(
-                "outcome/TransactionRunner",
-                "inFlight++;",
-                """
+        A_REPLY_BEFORE_THE_COMMIT("outcome/TransactionRunner", "inFlight++;", """
                 inFlight++;
                 surroundings.threads().execute(() -> machine.observers.stream()
                         .filter(CommandRoute.class::isInstance)
                         .forEach(route -> route.applied(outcome)));
-                """,
-                1,
-                "the journal has each result"),
+                """, 1, "the journal has each result"),
         AN_EXCEPTION_BEFORE_THE_COMMIT(
-                "outcome/TransactionRunner",
-                "batch.add(request, effect);",
-                """
+                "outcome/TransactionRunner", "batch.add(request, effect);", """
                 batch.add(request, effect);
                 if (effect.kind() != RequestCodec.Reply.RESULT) {
                     OutcomeBuilder alone = new OutcomeBuilder();
@@ -69,9 +63,7 @@ final class PlantedCommitBugsTest {
                             .filter(CommandRoute.class::isInstance)
                             .forEach(route -> route.applied(alone.build(head.id(), head))));
                 }
-                """,
-                3,
-                NOT_LINEARIZABLE),
+                """, 3, NOT_LINEARIZABLE),
         THE_LOG_EXECUTES_ORDERED_COMMANDS(
                 "outcome/OutcomeMachine",
                 "return isCommand(request, 0);",
@@ -143,7 +135,9 @@ final class PlantedCommitBugsTest {
             String argument = Integer.toString(seed);
             if (finding.matcher(copy.call(PlantedCommitBugsTest.class, "failureOf", argument))
                     .find()) {
-                assertThat(failureOf(argument)).as("seed %d without the bug", seed).isEmpty();
+                assertThat(failureOf(argument))
+                        .as("seed %d without the bug", seed)
+                        .isEmpty();
                 System.out.println(bug + ": seed " + seed);
                 return;
             }

@@ -64,7 +64,9 @@ final class ServiceHistory {
                         pay + " is rejected",
                         holdsKey.and(row -> row.number() != pay.cents() && row.token() <= lastToken)));
             }
-            boolean isFinal = failure instanceof CommandFailedException || failure instanceof CommandRejectedException || failure instanceof KeyReusedException;
+            boolean isFinal = failure instanceof CommandFailedException
+                    || failure instanceof CommandRejectedException
+                    || failure instanceof KeyReusedException;
             history.require(failure == null || isFinal || failure instanceof RaftException, pay + ": " + failure);
             if (isFinal || (failure instanceof RaftException known && known.hadNoEffect())) {
                 calls.merge(pay, -1, Integer::sum);

@@ -190,8 +190,7 @@ final class TestObjectTest {
                 .hasMessageContaining("maxStateBytes");
 
         assertThat(full.execute("leave 1", new Leave(1))).isTrue();
-        assertThatThrownBy(() -> full.execute(new Join("a".repeat(300), 1)))
-                .hasMessageContaining("maxStateBytes");
+        assertThatThrownBy(() -> full.execute(new Join("a".repeat(300), 1))).hasMessageContaining("maxStateBytes");
         full.execute(new Purge());
 
         assertThat(full.<Map<Integer, String>>read(state -> state.names)).hasSize(20);

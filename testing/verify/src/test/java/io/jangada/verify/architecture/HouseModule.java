@@ -74,33 +74,12 @@ enum HouseModule {
             case ROCKSDB -> EnumSet.of(CORE, API, STORAGE, SESSION);
             case COORDINATION -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
             case OBJECTS -> EnumSet.of(CORE, API, STORAGE, SESSION, BUNDLE, REMOTE);
-            case SPRING ->
-                libraryAnd(MICROMETER,
-                        REMOTE,
-                        COORDINATION,
-                        OBJECTS);
-            case EXAMPLES ->
-                libraryAnd(REMOTE,
-                        ADMIN,
-                        ROCKSDB,
-                        SCHEDULED_BACKUPS,
-                        OBJECTS);
+            case SPRING -> libraryAnd(MICROMETER, REMOTE, COORDINATION, OBJECTS);
+            case EXAMPLES -> libraryAnd(REMOTE, ADMIN, ROCKSDB, SCHEDULED_BACKUPS, OBJECTS);
             case TESTKIT -> libraryAnd();
-            case SERVER ->
-                libraryAnd(MICROMETER,
-                        OBJECT_STORE,
-                        KV,
-                        BACKUP,
-                        ETCD);
+            case SERVER -> libraryAnd(MICROMETER, OBJECT_STORE, KV, BACKUP, ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
-            case CLI ->
-                libraryAnd(OBJECT_STORE,
-                        KV,
-                        BACKUP,
-                        ETCD,
-                        SERVER,
-                        ADMIN,
-                        OBJECTS);
+            case CLI -> libraryAnd(OBJECT_STORE, KV, BACKUP, ETCD, SERVER, ADMIN, OBJECTS);
             case LABS -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, TESTKIT, SERVER, CLI);
         };
     }
