@@ -96,6 +96,7 @@ public final class SparingExecutor implements Executor {
             long endNanos = clock.nanoTime();
             task = next(false, startNanos, endNanos);
             startNanos = endNanos;
+            boolean _ = task != null && Thread.interrupted(); // An interrupt must not reach another task.
         }
     }
 
