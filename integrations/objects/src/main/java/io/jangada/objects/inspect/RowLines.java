@@ -1,6 +1,7 @@
 package io.jangada.objects.inspect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.BindingScope;
@@ -42,7 +43,9 @@ final class RowLines {
         }
         this.state = (ObjectNode) BindingScope.parse(root, 0);
         this.schema = data.table(TableSet.SCHEMA).rows().getOrDefault("", new byte[0]);
-        JsonNode layouts = BindingScope.parse(schema, 0).path("layouts");
+        JsonNode layouts = schema.length == 0
+                ? MissingNode.getInstance()
+                : BindingScope.parse(schema, 0).path("layouts");
         this.layout = layouts.valueStream()
                 .filter(each -> each.path("kind").asText().equals("state"))
                 .findFirst()
