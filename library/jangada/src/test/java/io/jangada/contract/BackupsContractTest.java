@@ -105,6 +105,8 @@ final class BackupsContractTest {
         assertThat(nodes.read(group.third())).isEqualTo("right wrong");
 
         network.isolate(group.third());
+        // If the last messages of that member arrived during the restore, it would count as reachable.
+        assertThat(nodes.read(group.leader())).isEqualTo("right wrong");
         restore(group.leader(), backup);
         assertThat(nodes.read(group.follower())).isEqualTo("right");
     }
