@@ -6,13 +6,18 @@ import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
 import io.jangada.node.request.Inbox;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Passes the messages of other members to the program. Only for the thread of the loop. */
 public final class ProgramMessages implements Duty {
+    private static final long RECEIPT_NANOS = 250_000_000;
+
     private final List<BiConsumer<NodeId, byte[]>> receivers = new ArrayList<>(1);
+    private final Map<NodeId, Long> receiptNanos = new HashMap<>();
 
     /** Adds a receiver, and returns the sending side. Thread-safe. */
     public static BiConsumer<NodeId, byte[]> link(
@@ -25,6 +30,18 @@ public final class ProgramMessages implements Duty {
     public void receive(NodeId from, Notice notice, Turn turn) {
         if (notice instanceof Notice.Program batch && turn.members().isMember(from)) {
             receivers.forEach(receiver -> batch.messages().forEach(message -> receiver.accept(from, message)));
+            if (!batch.messages().isEmpty()) {
+                sendReceiptIfDue(from, turn);
+            }
+        }
+    }
+
+    /** The transport delays commit notices for a member that has had no response in the last second. */
+    private void sendReceiptIfDue(NodeId member, Turn turn) {
+        Long previous = receiptNanos.get(member);
+        if (previous == null || turn.nowNanos() - previous >= RECEIPT_NANOS) {
+            receiptNanos.put(member, turn.nowNanos());
+            turn.send(member, new Notice.Program(List.of()));
         }
     }
 
