@@ -50,7 +50,7 @@ final class BankProcess {
     final Folder folder;
     final boolean second;
 
-    /** Whether a proposal times out on a slow link, although it commits. */
+    /** True if a proposal times out on a slow link, although it commits. */
     final boolean hasShortTimeout;
 
     final VirtualProcess process;

@@ -77,7 +77,7 @@ final class TransactionRun {
     final ServiceHistory services;
     final VirtualNetwork network;
 
-    /** Whether calls end within a fault, so that they can report that they had no effect. */
+    /** True if calls end within a fault, so that they can report that they had no effect. */
     final boolean hasShortDeadlines;
 
     /** The unusual endings of this seed. */
