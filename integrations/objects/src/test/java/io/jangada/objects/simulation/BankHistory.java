@@ -201,8 +201,9 @@ final class BankHistory {
     void delivered(long id, Notice notice) {
         Notice earlier = events.putIfAbsent(id, notice);
         seen.add(earlier == null ? "event" : "repeated event");
-        // A previous leader can still deliver an event that was dropped.
-        if (earlier == null ? events.lastKey() != id && !dropped.containsKey(id) : !earlier.equals(notice)) {
+        // A previous leader can still deliver an event that was dropped, or that the first release has set aside.
+        boolean mayBeLate = dropped.containsKey(id) || notice instanceof BankProgram.Tagged;
+        if (earlier == null ? events.lastKey() != id && !mayBeLate : !earlier.equals(notice)) {
             violations.add("wrong id or order of event " + id + ": " + notice);
         }
     }
