@@ -94,7 +94,8 @@ class WatchThreadsTest {
                 if (!batch.events().isEmpty()) {
                     assertThat(batch.events().get(0).kv().modRevision()).isGreaterThan(complete);
                     events.addAll(batch.events());
-                } else if (!awaitCall(watch, called)) {
+                }
+                if ((batch.events().isEmpty() || watch.isWaiting()) && !awaitCall(watch, called)) {
                     complete = finished;
                     break;
                 }

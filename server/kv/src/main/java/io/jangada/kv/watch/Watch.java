@@ -65,8 +65,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns the next changes. If there are none yet, the result is empty, and the listener of this watch is called
-     * once when there may be some.
+     * Returns the next changes. If the result is empty or {@link #isWaiting} is true after it, the listener of this
+     * watch is called once when there may be further ones.
      *
      * @param maxBytes the size from which on no further revision is added
      * @throws IllegalStateException if the store is closed or has failed
@@ -151,6 +151,7 @@ public final class Watch implements AutoCloseable {
             if (!rows.isEmpty()) {
                 next = pointAfter(view, rows.get(rows.size() - 1));
                 reading = true;
+                waiting = pending(view, oldest, 1).rows().isEmpty() && wakeUps == watches.wakeUps();
             }
         }
         if (rows.isEmpty()) {
@@ -266,6 +267,11 @@ public final class Watch implements AutoCloseable {
         return pending(view, oldest, 1).rows();
     }
 
+    /** Returns whether the last poll has left no changes, and the listener has not been called since. */
+    public synchronized boolean isWaiting() {
+        return waiting;
+    }
+
     /** Returns whether the last result of {@link #pollPart} has ended before the last event of its revision. */
     public synchronized boolean isInsideRevision() {
         return next.sub() != 0 && !closed;
@@ -348,7 +354,7 @@ public final class Watch implements AutoCloseable {
         return rows.isEmpty() ? Long.MAX_VALUE : revision;
     }
 
-    /** Calls the listener if the last poll found nothing. */
+    /** Calls the listener if the last poll has left no changes. */
     void available() {
         synchronized (this) {
             if (!waiting || closed) {

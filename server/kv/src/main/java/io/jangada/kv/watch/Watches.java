@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,17 +37,6 @@ public final class Watches {
      */
     private static final int MAX_MATCHES = 20_000;
 
-    /**
-     * The pause after a publication, for each watch that gets changes. A change for many watches costs more than its
-     * use by one, so the changes during the pause are sent together.
-     */
-    private static final long PAUSE_NANOS = 20_000;
-
-    /** Shorter pauses do not merge enough to be worth a delay. */
-    private static final long MIN_PAUSE_NANOS = 1_000_000;
-
-    private static final long MAX_PAUSE_NANOS = 20_000_000;
-
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
 
     private final Supplier<@Nullable View> states;
@@ -63,8 +51,6 @@ public final class Watches {
     final LongAdder delivered = new LongAdder();
 
     private volatile boolean active;
-    /** The thread that applied the last change. */
-    private volatile @Nullable Thread applying;
 
     /** The revision up to which the listeners were called. */
     private long published;
@@ -193,7 +179,6 @@ public final class Watches {
     /** Must be called after each batch of commands, when readers see its changes. Returns soon. */
     public void changed() {
         if (active && scheduled.compareAndSet(false, true)) {
-            applying = Thread.currentThread();
             try {
                 executor.execute(this::publish);
             } catch (RejectedExecutionException e) {
@@ -238,11 +223,6 @@ public final class Watches {
             }
         }
         informed.forEach(Watches::callListener);
-        long pause = Math.min(MAX_PAUSE_NANOS, informed.size() * PAUSE_NANOS);
-        // In a store without threads of its own, the applying thread calls the listeners, and commands would wait.
-        if (pause >= MIN_PAUSE_NANOS && Thread.currentThread() != applying) {
-            LockSupport.parkNanos(this, pause);
-        }
     }
 
     /** Returns the watches that may have new events in this view. */

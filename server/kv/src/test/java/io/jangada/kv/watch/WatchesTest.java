@@ -130,7 +130,26 @@ class WatchesTest {
         afterState.add(change);
         assertThat(all(watch)).containsExactly(3L);
         change.run();
-        assertThat(all(watch)).containsExactly(4L);
+        afterState.add(change);
+        assertThat(revisions(watch.poll(MEBIBYTE))).containsExactly(4L);
+        assertThat(watch.isWaiting()).isFalse();
+        assertThat(all(watch)).containsExactly(5L);
+    }
+
+    @Test
+    void aWatchThatHasDeliveredAllChangesNeedsNoFurtherPoll() {
+        Watch watch = watch("a", 0);
+        apply(put("a", 1));
+        apply(put("a", 1));
+        assertThat(revisions(watch.poll(1))).containsExactly(2L);
+        assertThat(watch.isWaiting()).isFalse();
+        assertThat(revisions(watch.poll(1))).containsExactly(3L);
+        assertThat(watch.isWaiting()).isTrue();
+
+        apply(put("a", 1));
+
+        assertThat(calls).hasValue(1);
+        assertThat(watch.isWaiting()).isFalse();
     }
 
     @Test

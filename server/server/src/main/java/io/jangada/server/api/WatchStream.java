@@ -340,7 +340,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                     service.encodedHeader(events.get(events.size() - 1).kv().modRevision());
             watch.send(call(), header, changes);
             unfinished = watch.isInsideResponse() ? watch : null;
-            enqueue(watch);
+            if (!watch.position().isWaiting()) {
+                enqueue(watch);
+            }
         }
     }
 
