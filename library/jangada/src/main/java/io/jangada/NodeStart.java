@@ -77,7 +77,7 @@ final class NodeStart {
                     && site.clock().equals(Clock.SYSTEM)
                     && connection.carrier() instanceof TcpTransport tcp) {
                 // An only voter has no peer to ask. If its group has grown, the other members connect to it.
-                node.delayFounding(tcp.reachedByNanos());
+                tcp.reportReachedBy(node::delayFounding);
             }
             members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =

@@ -18,6 +18,7 @@ import io.jangada.storage.NodeFolder;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportTiming;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,22 @@ class SecondGroupTest {
     void anOnlyVoterGivesItsPeersTimeToConnect() throws Exception {
         long startNanos = System.nanoTime();
         rig.start(single(1)).propose(new byte[1]).join();
-        assertThat(System.nanoTime() - startNanos).isGreaterThan(2 * TransportTiming.DEFAULT.backoffMaxNanos());
+        assertThat(System.nanoTime() - startNanos).isGreaterThan(TransportTiming.DEFAULT.backoffMaxNanos() / 3 * 4);
+    }
+
+    @Test
+    void anOnlyVoterGivesAConnectionTimeForItsHandshakes() throws Exception {
+        TransportTiming timing = TransportTiming.ofMillis(3_000, 20, 900, 5_000);
+        try (Socket peer = new Socket()) {
+            long startNanos = System.nanoTime();
+            Jangada<String> node = single(1).transport(config -> {
+                TcpTransport transport = TcpTransport.start(config.withTiming(timing));
+                peer.connect(transport.localAddress());
+                return transport;
+            });
+            rig.start(node).propose(new byte[1]).join();
+            assertThat(System.nanoTime() - startNanos).isGreaterThan(2 * timing.backoffMaxNanos());
+        }
     }
 
     @Test
@@ -96,7 +112,7 @@ class SecondGroupTest {
             change(first, new MembershipStep.AddVoter(NodeId.of(id), rig.info(id)));
         }
         first.close();
-        // With these pauses, the node waits for 30 s, so that the result does not depend on the speed of the machine.
+        // With these pauses, the node waits for 20 s, so that the result does not depend on the speed of the machine.
         TransportTiming patient = TransportTiming.ofMillis(3_000, 20, 15_000, 5_000);
         RaftNode<String> erased = rig.start(single(1)
                 .directory(rig.path("new1"))

@@ -241,8 +241,8 @@ final class OperatedMachine implements Site {
     @Override
     public void start(LocalNode<?> started, Transport used, Resources opened) {
         if (started.status().raft().currentMembership().voters().size() == 1) {
-            // As with TCP.
-            started.delayFounding(world.now() + 600_000_000);
+            // As with TCP, before a connection arrives.
+            started.delayFounding(world.now() + 400_000_000);
         }
         started.observe(
                 NodeEvent.MembershipChanged.class,

@@ -151,7 +151,7 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     /**
      * Keeps this node from founding a group before this time of its clock, so that the members of an existing group can
-     * reach it first. Has no effect if the log has entries. Call it before the start.
+     * reach it first. Has no effect if the log has entries. Call it before the start; a later call replaces the time.
      */
     public void delayFounding(long untilNanos) {
         inbox.event(new Event.DelayFounding(untilNanos));

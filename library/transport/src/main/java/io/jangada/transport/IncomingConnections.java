@@ -18,6 +18,7 @@ import java.net.NetworkInterface;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,6 +46,7 @@ final class IncomingConnections {
     private final Map<Key, Replacements> replacements = new ConcurrentHashMap<>();
 
     private final AtomicInteger pendingGreetings = new AtomicInteger();
+    private final CompletableFuture<Void> firstConnection = new CompletableFuture<>();
     private final LookupResponder lookups;
 
     IncomingConnections(TransportContext context, Peers peers) {
@@ -55,6 +57,11 @@ final class IncomingConnections {
 
     LookupResponder lookups() {
         return lookups;
+    }
+
+    /** Returns a future that completes when a listener accepts its first connection, before any handshake. */
+    CompletableFuture<Void> firstConnection() {
+        return firstConnection;
     }
 
     /**
@@ -69,6 +76,7 @@ final class IncomingConnections {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        firstConnection.complete(null);
                         context.threads().configure(channel, context.config().timing());
                         TlsEndpoint tls = context.tls();
                         if (tls != null) {

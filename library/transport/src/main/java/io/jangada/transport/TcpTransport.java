@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,11 +138,14 @@ public final class TcpTransport implements Transport {
     }
 
     /**
-     * Returns the {@link System#nanoTime} by which each running peer has connected to this node and got a connection
-     * back: the longest pause between two attempts, and the same time for the handshakes.
+     * Reports the {@link System#nanoTime} by which a running peer has connected to this node and got a connection back.
+     * The first report allows for the longest pause between two attempts, and a third of it for the network. If a
+     * connection arrives, a second report on a network thread adds time for the handshakes and for further peers.
      */
-    public long reachedByNanos() {
-        return startNanos + 2 * context.config().timing().backoffMaxNanos();
+    public void reportReachedBy(LongConsumer nanos) {
+        long pauseNanos = context.config().timing().backoffMaxNanos();
+        nanos.accept(startNanos + pauseNanos + pauseNanos / 3);
+        incoming.firstConnection().thenRun(() -> nanos.accept(System.nanoTime() + 2 * pauseNanos));
     }
 
     @Override
