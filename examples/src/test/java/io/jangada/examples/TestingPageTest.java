@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the code on the page docs/library/testing.md is part of {@link ReplicatedMapTest}, which runs it. */
+/** Checks that the tests on the page docs/library/state-machines.md are part of {@link ReplicatedMapTest}. */
 final class TestingPageTest {
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern INDENTATION = Pattern.compile("(?m)^ +");
@@ -18,12 +18,13 @@ final class TestingPageTest {
     @Test
     void theCodeOnThePageIsTested() throws IOException {
         String tests = Files.readString(Path.of("src/test/java/io/jangada/examples/ReplicatedMapTest.java"));
-        List<String> blocks = CODE.matcher(Files.readString(Path.of("../docs/library/testing.md")))
+        String page = Files.readString(Path.of("../docs/library/state-machines.md"));
+        List<String> blocks = CODE.matcher(page.substring(page.indexOf("## Testing")))
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .toList();
         assertThat(blocks)
-                .hasSize(4)
+                .hasSize(2)
                 .allSatisfy(block -> assertThat(withoutIndentation(tests)).contains(withoutIndentation(block)));
     }
 

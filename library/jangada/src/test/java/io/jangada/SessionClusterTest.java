@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(120)
 class SessionClusterTest {
-    /** Code between {@code // [name} and {@code // name]} is on the page docs/library/sessions.md. */
+    /** Code between {@code // [name} and {@code // name]} is on the page docs/library/requests.md. */
     private static final Pattern MARKED = Pattern.compile("// \\[([a-z ]+)\\n(.*?)\\n *// \\1\\]", Pattern.DOTALL);
 
     private static final int CLIENTS = 3;
@@ -156,7 +156,7 @@ class SessionClusterTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        String page = Files.readString(Path.of("../../docs/library/sessions.md"));
+        String page = Files.readString(Path.of("../../docs/library/requests.md"));
         Matcher example = MARKED.matcher(Files.readString(Path.of("src/test/java/io/jangada/SessionClusterTest.java")));
         int found = 0;
         while (example.find()) {

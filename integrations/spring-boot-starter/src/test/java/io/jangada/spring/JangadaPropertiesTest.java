@@ -99,8 +99,7 @@ class JangadaPropertiesTest {
     @Test
     void eachPropertyHasADescriptionForIdesAndIsOnThePage() throws IOException {
         String metadata = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
-        String page = Files.readString(Path.of("../../docs/library/spring-boot.md"))
-                + Files.readString(Path.of("../../docs/library/coordination/spring.md"));
+        String page = Files.readString(Path.of("../../docs/library/spring-boot.md"));
         Pattern property = Pattern.compile("\"name\": \"jangada(?:-coordination|-group)?\\.([^\"]+)\"[^}]+");
         assertThat(property.matcher(metadata.substring(metadata.indexOf("\"properties\"")))
                         .results())
