@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code of docs/library/starting-a-node.md and its guides with three nodes. */
+/** Runs the code of docs/library/state-machines.md and its guides with three nodes. */
 @Timeout(120)
 final class EmbeddingPageTest {
     private final Path folder;
@@ -187,6 +187,11 @@ final class EmbeddingPageTest {
     @Test
     void thePageShowsThisCode() throws IOException {
         PageCode.requireShown(
-                "EmbeddingPageTest", 7, "starting-a-node.md", "reads.md", "snapshots-and-backups.md", "membership.md");
+                "EmbeddingPageTest",
+                7,
+                "state-machines.md",
+                "requests.md",
+                "snapshots-and-backups.md",
+                "first-members.md");
     }
 }

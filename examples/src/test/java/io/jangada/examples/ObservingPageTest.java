@@ -38,7 +38,6 @@ final class ObservingPageTest {
                     NodeEvent.LeaderChanged.class,
                     event -> System.out.println("term " + event.term() + " has the leader " + event.leader()));
             // observe]
-            // [measure
             LongAccumulator slowest = new LongAccumulator(Math::max, 0);
             node.addMetricsListener(new MetricsListener() {
                 @Override
@@ -46,7 +45,6 @@ final class ObservingPageTest {
                     slowest.accumulate(nanos);
                 }
             });
-            // measure]
             byte[] command = "greeting=hello".getBytes(StandardCharsets.UTF_8);
             assertThat(node.propose(command).get(30, TimeUnit.SECONDS)).isEmpty();
             assertThat(slowest.get()).isPositive();
@@ -65,6 +63,6 @@ final class ObservingPageTest {
             found++;
             assertThat(page).contains(example.group(2).stripIndent());
         }
-        assertThat(found).isEqualTo(2);
+        assertThat(found).isEqualTo(1);
     }
 }

@@ -59,14 +59,12 @@ final class RecoveryPageTest {
     }
     // restore]
 
-    // [create
     static void create(Path directory, NodeId self, Map<NodeId, MemberInfo> voters, Path backup) throws IOException {
         LogIdentity owner = new LogIdentity(new ClusterId(1), self);
         try (InputStream snapshot = Files.newInputStream(backup)) {
             NodeFolder.at(directory).create(owner, Membership.ofVoters(voters), snapshot);
         }
     }
-    // create]
 
     // [inspect
     static void inspect(Path directory) throws IOException {
@@ -111,6 +109,6 @@ final class RecoveryPageTest {
 
     @Test
     void thePagesShowThisCode() throws IOException {
-        PageCode.requireShown("RecoveryPageTest", 4, "snapshots-and-backups.md", "recovery.md");
+        PageCode.requireShown("RecoveryPageTest", 3, "snapshots-and-backups.md", "recovery.md");
     }
 }
