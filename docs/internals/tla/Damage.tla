@@ -1,5 +1,5 @@
 ------------------------------- MODULE Damage -------------------------------
-(* Votes and repair with damaged logs (decision 0014). The rule numbers are those of the decision. *)
+(* Votes and repair with damaged logs. The rule numbers are those of ../decisions.md. *)
 EXTENDS Replication
 
 CONSTANT MaxDamages

@@ -1,5 +1,5 @@
 -------------------------------- MODULE Lease -------------------------------
-(* Lease reads (decision 0010). The rule numbers are those of the decision. Each time is the rest of a period on the
+(* Lease reads. The rule numbers are those of ../decisions.md. Each time is the rest of a period on the
    clock of one node. The log is left out: by Leader Completeness, it only matters which terms have committed. *)
 EXTENDS Naturals, FiniteSets, TLC
 

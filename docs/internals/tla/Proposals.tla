@@ -1,5 +1,5 @@
 ------------------------------ MODULE Proposals -----------------------------
-(* Nodes decide the outcome of equal commands after a change of the leader (decision 0002). Only the logs of leaders
+(* Nodes decide the outcome of equal commands after a change of the leader (../decisions.md). Only the logs of leaders
    appear. A term can begin at any time, which covers wrong and missing reports of a dead leader. *)
 EXTENDS Naturals, Sequences, FiniteSets
 

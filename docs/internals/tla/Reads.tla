@@ -1,5 +1,5 @@
 ---------------------------- MODULE Reads ----------------------------
-(* Reads at a follower in one round trip (decision 0050), in a joint membership with a learner. Any quorum can elect a
+(* Reads at a follower in one round trip (../decisions.md), in a joint membership with a learner. Any quorum can elect a
    leader at any time, which covers transfers, and wrong or missing reports of a dead leader. *)
 EXTENDS Naturals, FiniteSets
 

@@ -1,5 +1,5 @@
 ---------------------------- MODULE Replication ----------------------------
-(* Elections, replication and the disk. A leader sends entries while it still writes them (decisions 0004 and 0020).
+(* Elections, replication and the disk. A leader sends entries while it still writes them (../decisions.md).
    The modules Damage and Witness extend this one. ../specification.md explains what the model leaves out. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 

@@ -1,5 +1,5 @@
 ------------------------------- MODULE Witness ------------------------------
-(* A witness skips entries (decision 0025). The rule numbers are those of the decision. In this model, log[W] still has
+(* A witness skips entries. The rule numbers are those of ../decisions.md. In this model, log[W] still has
    the terms of the skipped entries, but the witness cannot send them. *)
 EXTENDS Replication
 

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -15,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the pages for contributors name existing code, and that the index of the decisions is complete. */
+/** Checks that the pages for contributors name existing code. */
 @Tag("slow")
 final class InternalPagesTest {
     private static final Path INTERNALS = SourceTree.root().resolve("docs/internals");
@@ -128,28 +127,6 @@ final class InternalPagesTest {
         assertThat(REFERENCE.matcher(text).results().map(link -> link.group(1)).distinct())
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(defined);
-    }
-
-    @Test
-    void eachDecisionHasTheFileNameOfItsTitleAndIsInTheIndex() {
-        Path index = INTERNALS.resolve("decisions/README.md");
-        List<String> expected = new ArrayList<>();
-        for (Path page : pagesIn(INTERNALS.resolve("decisions"))) {
-            if (!page.equals(index)) {
-                String title = SourceTree.read(page).lines().findFirst().orElseThrow();
-                assertThat(title).matches("# \\d{4}: .+");
-                String fileName = fileNameOf(title.substring(2));
-                assertThat(page).hasFileName(fileName);
-                expected.add("* [" + title.substring(2) + "](" + fileName + ")");
-            }
-        }
-        assertThat(SourceTree.read(index).lines().filter(line -> line.startsWith("* [")))
-                .isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(expected);
-    }
-
-    private static String fileNameOf(String title) {
-        return title.toLowerCase(Locale.ROOT).replace("'", "").replaceAll("[^a-z0-9]+", "-") + ".md";
     }
 
     private static List<Path> pagesIn(Path folder) {
