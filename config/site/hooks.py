@@ -74,7 +74,8 @@ def on_files(files, config):
         add(name + ".md", source_page(target))
         return link[1] + os.path.relpath(ROOT / (name + ".md"), page.parent)
 
-    for page in [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), ROOT / "examples/README.md"]:
+    patterns = ("*.md", "docs/**/*.md", "examples/README.md", "testing/labs/*.md")
+    for page in (path for pattern in patterns for path in ROOT.glob(pattern)):
         text = LINK.sub(lambda link: publish_target(link, page), read(page))
         add(page.relative_to(ROOT).as_posix(), from_github(text))
     with zipfile.ZipFile(ROOT / "target/mermaid.jar") as jar:
@@ -112,7 +113,7 @@ def from_github(text):
 
 
 def on_page_markdown(markdown, page, **_):
-    if page.file.src_uri.startswith(("docs/internals/", "docs/labs/", "CHANGELOG", "javadoc/")):
+    if page.file.src_uri.startswith(("docs/internals/", "testing/labs/", "CHANGELOG", "javadoc/")):
         page.meta.setdefault("search", {"boost": 0.1})  # The pages for users come first.
     if "```mermaid" in markdown:  # Otherwise the theme loads Mermaid from the internet.
         return f'{markdown}\n\n<script src="{get_relative_url("assets/mermaid.js", page.url)}"></script>'

@@ -11,10 +11,10 @@ extra: {polyfills: [search/offline.js]}
 # If that page has a table of tasks, each row becomes a section of the menu.
 nav:
   - Overview: [README.md, docs/concepts.md, docs/trust.md, SECURITY.md, docs/performance.md, docs/upgrading.md,
-               CHANGELOG.md, docs/dependencies.md, examples/README.md, docs/README.md]
+               CHANGELOG.md, examples/README.md, docs/README.md]
   - Library: docs/library/
   - Server: docs/server/
-  - Labs: docs/labs/
+  - Labs: testing/labs/
   - Contributing: [CONTRIBUTING.md, ARCHITECTURE.md, docs/internals/]
   - Javadoc: javadoc/index.html
 

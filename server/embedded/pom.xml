@@ -208,7 +208,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/DEPENDENCIES.md</resource>
-                  <file>${maven.multiModuleProjectDirectory}/docs/dependencies.md</file>
+                  <file>${maven.multiModuleProjectDirectory}/docs/internals/dependencies.md</file>
                 </transformer>
               </transformers>
             </configuration>

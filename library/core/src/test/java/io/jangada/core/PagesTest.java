@@ -88,7 +88,7 @@ class PagesTest {
         Map<String, List<String>> tests = tests();
         List<String> missing = new ArrayList<>();
         int found = 0;
-        for (String page : List.of("internals/paper-map.md", "internals/traps.md", "internals/core-scripts.md")) {
+        for (String page : List.of("internals/paper-map.md", "internals/traps.md", "internals/testing.md")) {
             for (String name : named(HOUSE.resolve("docs").resolve(page))) {
                 if (exists(name, tests)) {
                     found++;

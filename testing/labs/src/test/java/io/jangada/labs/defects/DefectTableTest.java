@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the table in {@code docs/labs/defects.md} lists exactly the tested defects. */
+/** Tests that the table in {@code testing/labs/defects.md} lists exactly the tested defects. */
 class DefectTableTest {
-    private static final Path TABLE = Path.of("../../docs/labs/defects.md");
+    private static final Path TABLE = Path.of("defects.md");
 
     @Test
     void theTableHasALineForEachDefect() throws IOException {

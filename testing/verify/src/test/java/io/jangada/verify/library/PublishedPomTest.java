@@ -87,7 +87,7 @@ final class PublishedPomTest {
                 }
             }
         }
-        String page = SourceTree.read(SourceTree.root().resolve("docs/dependencies.md"));
+        String page = SourceTree.read(SourceTree.root().resolve("docs/internals/dependencies.md"));
         assertThat(LICENSED.matcher(page).results().map(row -> row.group(1)))
                 .containsExactlyInAnyOrderElementsOf(needed);
     }
@@ -95,7 +95,7 @@ final class PublishedPomTest {
     /** JUnit is the only library that no archive and no jar contains. */
     @Test
     void eachLibraryWithAnotherLicenseThanApacheHasItsNotice() {
-        String page = SourceTree.read(SourceTree.root().resolve("docs/dependencies.md"));
+        String page = SourceTree.read(SourceTree.root().resolve("docs/internals/dependencies.md"));
         List<String> others = LICENSED.matcher(page)
                 .results()
                 .filter(row -> !row.group().contains("| Apache 2.0"))
