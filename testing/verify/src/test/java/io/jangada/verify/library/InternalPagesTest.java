@@ -53,6 +53,8 @@ final class InternalPagesTest {
             "StringSplitter",
             "RedundantControlFlow",
             "Http2MultiplexHandler",
+            "LockProvider",
+            "LockRegistry",
             "AppendR",
             "Codec",
             "Store");
