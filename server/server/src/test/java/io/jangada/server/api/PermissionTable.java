@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The table of permissions in docs/server/authentication.md. */
+/** The table of permissions in docs/server/security.md. */
 final class PermissionTable {
-    private static final Path PAGE = Path.of("../../docs/server/authentication.md");
+    private static final Path PAGE = Path.of("../../docs/server/security.md");
     private static final String FIRST_COLUMN = "request";
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 

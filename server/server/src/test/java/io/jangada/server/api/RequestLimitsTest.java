@@ -275,7 +275,7 @@ class RequestLimitsTest {
 
     @Test
     void thePageOfLimitsListsAllInTheirOrder() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/server/limits.md")))
+        assertThat(Files.readString(Path.of("../../docs/server/configuration.md")))
                 .containsSubsequence(Stream.of(Limit.values())
                         .map(limit -> "| `" + limit.label() + "` |")
                         .toList());

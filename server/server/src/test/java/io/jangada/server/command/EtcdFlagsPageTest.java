@@ -18,7 +18,7 @@ import picocli.CommandLine;
 
 /** Checks that the command treats each flag of etcd as the table in the manual says. */
 class EtcdFlagsPageTest {
-    private static final Path PAGE = Path.of("docs/server/etcd-command.md");
+    private static final Path PAGE = Path.of("docs/server/moving-from-etcd.md");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
     private record Row(String flag, String result, String reason) {}

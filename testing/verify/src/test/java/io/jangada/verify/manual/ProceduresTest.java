@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 final class ProceduresTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final ManualSection SETUP = ManualSection.of("starting-a-cluster", "With TLS and users");
+    private static final ManualSection SETUP = ManualSection.of("README", "Start a cluster");
     private static final String START = "jangada server --config n1.yaml";
     private static final int[] ALL = {1, 2, 3};
 
@@ -125,7 +125,7 @@ final class ProceduresTest {
         machines.environment.clear();
         machines.password = "changed";
         machines.stop(1);
-        runOnce(ManualSection.of("authentication", "Lost root password").commands());
+        runOnce(ManualSection.of("security", "Lost root password").commands());
         machines.stop(1);
         start(1);
         machines.environment.putAll(usual);
@@ -175,7 +175,7 @@ final class ProceduresTest {
         }
         runForAll(List.of(START));
         assertThat(machines.tryTo(1, "jangada get greeting").output()).contains("expired");
-        runForAll(ManualSection.of("tls", "Expired certificates").commands());
+        runForAll(ManualSection.of("security", "Expired certificates").commands());
         machines.awaitServing();
         Waiting.until(
                 "all ports have the new files",
@@ -184,7 +184,7 @@ final class ProceduresTest {
                 () -> "");
         assertGreeting();
 
-        runForAll(ManualSection.of("tls", "Certificate rotation").commands());
+        runForAll(ManualSection.of("security", "Certificate rotation").commands());
         for (String step : List.of("both.crt certs/ca.crt", "new/n?.* new/admin.* certs", "new/ca.crt certs")) {
             machines.run(1, "cp " + step);
             for (int machine : ALL) {
@@ -200,7 +200,7 @@ final class ProceduresTest {
         startCluster(yaml -> yaml.replaceAll("https(://[\\d.]+:2380)", "http$1").replaceAll("(?m)^peer-.*\n", ""));
         assertThat(memberList()).contains("http://");
         for (String command :
-                ManualSection.of("tls", "Move a running cluster to TLS").commands()) {
+                ManualSection.of("security", "Move a running cluster to TLS").commands()) {
             for (int machine : ALL) {
                 machines.stop(machine);
                 machines.configure(machine, yamlOf(machine));

@@ -15,10 +15,9 @@ class MonitoringFilesTest {
     void eachAlertHasItsRemedyInTheManual() {
         String rules = SourceTree.read(Prometheus.RULES);
         List<String> alerts = all("alert: (\\w+)", rules);
-        assertThat(all("(?m)^## (.+)", SourceTree.read(SourceTree.root().resolve("docs/server/alerts.md"))))
-                .isNotEmpty()
-                .isEqualTo(alerts);
-        assertThat(all("remedy: docs/server/alerts.md#(\\w+)", rules))
+        String page = SourceTree.read(SourceTree.root().resolve("docs/server/monitoring.md"));
+        assertThat(all("(?m)^### (Jangada.+)", page)).isNotEmpty().isEqualTo(alerts);
+        assertThat(all("remedy: docs/server/monitoring.md#(\\w+)", rules))
                 .isEqualTo(alerts.stream()
                         .map(name -> name.toLowerCase(Locale.ROOT))
                         .toList());
