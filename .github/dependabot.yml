@@ -9,7 +9,7 @@ updates:
     groups:
       patches:
         update-types: [patch]
-    # docs/dependencies.md has the reasons.
+    # docs/internals/dependencies.md has the reasons.
     ignore:
       - dependency-name: org.rocksdb:*
         update-types: ['version-update:semver-major']

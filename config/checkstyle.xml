@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- The limits of the code (docs/internals/decisions/0001). There is no suppression list, and no filter may be added here. -->
+<!-- The limits of the code (docs/internals/decisions.md). There is no suppression list, and no filter may be added here. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <property name="charset" value="UTF-8"/>

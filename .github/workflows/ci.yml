@@ -1,4 +1,4 @@
-# Runs the project's own commands on GitHub. docs/server/platforms.md has the state of each platform.
+# Runs the project's own commands on GitHub. docs/server/installation.md has the state of each platform.
 name: CI
 
 on:

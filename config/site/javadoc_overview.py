@@ -1,6 +1,6 @@
 """Prints the first page of the Javadoc, which has the types for normal use before the low-level packages.
 
-The arguments are the folders of the modules. docs/library/api.md decides what is for normal use.
+The arguments are the folders of the modules. docs/library/README.md decides what is for normal use.
 """
 import re
 import sys
@@ -24,7 +24,7 @@ def links(names):
 
 
 def main(modules):
-    normal, low_level = read(Path("docs/library/api.md")).split("## Low-level packages")
+    normal, low_level = read(Path("docs/library/README.md")).split("## Low-level packages")
     # The table names the normal types of low-level packages, and the text after it the reverse.
     table, _, exceptions = low_level.rpartition("|")
     types = {}

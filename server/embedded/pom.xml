@@ -106,7 +106,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Copies the server and its libraries to a private package (docs/internals/decisions/0033-*.md). -->
+        <!-- Copies the server and its libraries to a private package (docs/internals/decisions.md). -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>

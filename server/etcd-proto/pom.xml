@@ -65,7 +65,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Generated code only (docs/internals/decisions/0005-own-proto-files-for-the-etcd-v3-api.md): the generator does not follow the code rules, so this module, and
+        <!-- Generated code only (docs/internals/decisions.md): the generator does not follow the code rules, so this module, and
              no other, compiles without them. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests a state machine on real nodes in one JVM. The page docs/library/testing.md explains these tests. */
+/** Tests a state machine on real nodes in one JVM. The page docs/library/state-machines.md explains these tests. */
 class ReplicatedMapTest {
     @Test
     void valuesSurviveTheLossOfTheLeader() {

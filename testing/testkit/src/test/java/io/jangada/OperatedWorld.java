@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The machines, clients and checks of a run with an operator ({@code docs/internals/simulation.md}). */
+/** The machines, clients and checks of a run with an operator ({@code docs/internals/testing.md}). */
 final class OperatedWorld {
     static final int MACHINES = 5;
     static final Limits SMALL_APPENDS = Limits.DEFAULT.withMaxAppendBytes(100).withMaxInflightAppends(1);

@@ -269,7 +269,7 @@ record GroupSurvey(
 
     /**
      * Replaces the failed replica of a learner by an empty one. On a host with a new disk, the first replica stops when
-     * it reads its previous incarnation in the log. A returned replica does not (decision 0041).
+     * it reads its previous incarnation in the log. A returned replica does not (decisions.md).
      */
     void renewLearner(NodeId id, MembershipAt members) {
         delete(id, members);

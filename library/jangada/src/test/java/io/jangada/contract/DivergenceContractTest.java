@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/divergence.md}. */
+/** The promises of {@code docs/library/recovery.md}. */
 @Timeout(180)
 final class DivergenceContractTest {
     @RegisterExtension

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/failover.md}. */
+/** The promises of {@code docs/library/recovery.md}. */
 @Timeout(180)
 final class FailoverContractTest {
     @RegisterExtension

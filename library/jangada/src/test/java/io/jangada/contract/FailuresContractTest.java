@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/failures.md}. */
+/** The promises of {@code docs/library/requests.md}. */
 @Timeout(180)
 final class FailuresContractTest {
     @RegisterExtension

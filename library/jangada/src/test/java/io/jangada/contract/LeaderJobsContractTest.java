@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/leader-jobs.md}. */
+/** The promises of {@code docs/library/state-machines.md}. */
 @Timeout(180)
 final class LeaderJobsContractTest {
     @RegisterExtension

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/membership.md}. */
+/** The promises of {@code docs/library/first-members.md}. */
 @Timeout(180)
 final class MembershipContractTest {
     @RegisterExtension

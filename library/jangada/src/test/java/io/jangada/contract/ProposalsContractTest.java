@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/starting-a-node.md}. */
+/** The promises of {@code docs/library/requests.md}. */
 @Timeout(180)
 final class ProposalsContractTest {
     @RegisterExtension

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/reads.md}. */
+/** The promises of {@code docs/library/requests.md}. */
 @Timeout(180)
 final class ReadsContractTest {
     @RegisterExtension

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of {@code docs/library/versions.md}. */
+/** The promises of {@code docs/library/state-machines.md}. */
 @Timeout(180)
 final class VersionsContractTest {
     @RegisterExtension

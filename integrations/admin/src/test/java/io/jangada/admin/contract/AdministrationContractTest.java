@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/administration.md}, and the rebuild in {@code divergence.md}. */
+/** The promises of {@code docs/library/administration.md}, and the rebuild in {@code recovery.md}. */
 @Timeout(240)
 final class AdministrationContractTest {
     private static final GroupId GROUP = new GroupId(7);

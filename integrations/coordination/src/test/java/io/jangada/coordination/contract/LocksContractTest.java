@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/coordination/locks.md} and {@code lost-locks.md}. */
+/** The promises of {@code docs/library/coordination/README.md}. */
 @Timeout(180)
 final class LocksContractTest {
     @RegisterExtension

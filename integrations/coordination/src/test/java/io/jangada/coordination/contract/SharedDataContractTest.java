@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of {@code docs/library/coordination/shared-data.md}, and the limits in {@code operating.md}. */
+/** The promises of {@code docs/library/coordination/README.md}, and the limits in {@code operating.md}. */
 @Timeout(180)
 final class SharedDataContractTest {
     @RegisterExtension

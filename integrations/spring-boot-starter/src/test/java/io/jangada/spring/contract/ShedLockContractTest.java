@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The promises of {@code docs/library/coordination/spring.md} for ShedLock. The tests share one application, and use
+ * The promises of {@code docs/library/spring-boot.md} for ShedLock. The tests share one application, and use
  * different names.
  */
 @Timeout(180)

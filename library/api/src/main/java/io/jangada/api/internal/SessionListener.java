@@ -4,7 +4,7 @@ package io.jangada.api.internal;
  * Receives the reports of a state machine with sessions. By default, it ignores them.
  *
  * <p>The thread holds the listener during a call of the state machine. No argument or result can carry it, because a
- * wrapper may forward only {@code apply} and convert the results (decision 0011).
+ * wrapper may forward only {@code apply} and convert the results (decisions.md).
  */
 public interface SessionListener {
     SessionListener NONE = new SessionListener() {};

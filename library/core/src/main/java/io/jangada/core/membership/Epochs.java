@@ -2,7 +2,7 @@ package io.jangada.core.membership;
 
 /**
  * The numbers of epochs. After a recovery or a start from a backup, a group continues at an index and a term above all
- * that the lost group has used ({@code docs/internals/decisions/0057-each-restore-starts-an-epoch.md}).
+ * that the lost group has used ({@code docs/internals/decisions.md}: "Each restore starts an epoch").
  */
 public final class Epochs {
     /** The value of {@code NodeStatus.waitingFor} while a node has a leader and awaits an epoch. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * have acknowledged. An undamaged node has neither.
  *
  * <p>Only entries that are known to have been durable count. An unfinished write is no damage: the node has not
- * acknowledged it, so its remains are removed (decision 0014).
+ * acknowledged it, so its remains are removed (decisions.md).
  *
  * <p>{@link RaftLog} contains only the entries before the first gap. If the snapshot before the log is missing, it
  * contains none.

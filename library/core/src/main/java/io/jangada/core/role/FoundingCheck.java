@@ -30,7 +30,7 @@ import java.util.TreeMap;
  *
  * A node that has only an initial state also waits and can be rejected, because an erased member loads that state
  * again. The check ends with the first entry, and is off without an incarnation. It is also off if damage has emptied
- * the log: such a node votes as if it still had its entries (decision 0014), and a peer that lags behind its addition
+ * the log: such a node votes as if it still had its entries (decisions.md), and a peer that lags behind its addition
  * would reject it.
  */
 final class FoundingCheck {

@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of scenario files; {@code docs/internals/core-scripts.md} describes each of them. */
+/** The commands of scenario files; {@code docs/internals/testing.md} describes each of them. */
 public final class Commands {
     private final ScenarioGroup scenario;
     private final CoreGroup group;

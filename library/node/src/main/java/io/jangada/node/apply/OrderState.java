@@ -5,7 +5,7 @@ import io.jangada.core.model.EntryType;
 import java.util.OptionalLong;
 
 /**
- * Tracks whether the sessions of the state machine keep the order of their commands (decision 0056). That is a part of
+ * Tracks whether the sessions of the state machine keep the order of their commands (decisions.md). That is a part of
  * the session table, but starts at an entry that the state machine does not get. So the table asks for it before it is
  * used or stored. Only for the thread of the {@link Applier}, except where noted.
  */

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only part of the node that knows sessions (decision 0011). It detects data from before the state machine got or
+ * The only part of the node that knows sessions (decisions.md). It detects data from before the state machine got or
  * lost its sessions, and tracks their time. Only for the thread of the {@link Applier}, except where noted.
  *
  * <p>Sessions refuse the commands of a log without sessions, which would lose their data. A group with sessions can log

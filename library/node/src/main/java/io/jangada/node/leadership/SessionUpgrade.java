@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The duty of a leader to append the entry after which sessions keep the order of their commands (decision 0056). It
+ * The duty of a leader to append the entry after which sessions keep the order of their commands (decisions.md). It
  * waits until all members run this release, and asks them again only while the log grows.
  */
 public final class SessionUpgrade implements Duty {

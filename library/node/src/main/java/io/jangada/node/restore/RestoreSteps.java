@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps of one restore on the leader ({@code docs/internals/decisions/0026-a-backup-goes-through-the-log.md}). Only
+ * The steps of one restore on the leader ({@code docs/internals/decisions.md}: "A backup goes through the log"). Only
  * the thread of the loop uses this.
  *
  * <p>Only the deciding entry changes the state of the group. So a failure before it is appended has no effect.

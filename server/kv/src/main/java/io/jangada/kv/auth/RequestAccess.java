@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** Decides which requests a user may send. docs/server/authentication.md has the table. */
+/** Decides which requests a user may send. docs/server/security.md has the table. */
 public final class RequestAccess {
     private RequestAccess() {}
 

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of etcd 3.4 to 3.7 that are not settings of this server. The table in docs/server/etcd-command.md lists the
+ * The flags of etcd 3.4 to 3.7 that are not settings of this server. docs/server/moving-from-etcd.md lists the
  * same rules.
  */
 final class EtcdFlags {

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * All limits for clients, in the order in which a request passes them. The log and the metrics name each refusal by
- * {@link #label}. To add a limit, add a constant here and a row to {@code docs/server/limits.md}.
+ * {@link #label}. To add a limit, add a constant here and a row to {@code docs/server/configuration.md}.
  */
 public enum Limit {
     CONNECTIONS("too many connections are open; close some, or raise JANGADA_MEMORY and the file limit"),

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "2:the command line is wrong"
         },
         footerHeading = "%n",
-        footer = "docs/labs/README.md describes the labs and how to write one.")
+        footer = "testing/labs/README.md describes the labs and how to write one.")
 public final class LabCommand implements Callable<Integer> {
     private static final int MAX_TIMES = 1_000_000;
     private static final long MAX_RANDOM_SEED = 1_000_000_000;

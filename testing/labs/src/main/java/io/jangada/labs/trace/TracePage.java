@@ -11,7 +11,7 @@ import java.nio.file.Path;
 
 /**
  * Writes a run as a space-time diagram, in one HTML file that needs no other files and no network.
- * {@code docs/labs/trace.md} explains how to read it.
+ * {@code testing/labs/trace.md} explains how to read it.
  */
 public final class TracePage {
     /** A line of the template to be replaced by another resource file. */

@@ -8,7 +8,7 @@ import io.jangada.labs.trace.LabTrace;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the example to which {@code docs/labs/README.md} refers. */
+/** Tests the example to which {@code testing/labs/README.md} refers. */
 class MinorityScenarioTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /**
  * Known mistakes of students, each with a run that detects it.
  *
- * <p>The source changes are in the resource folder {@code lab-defects}, and {@code docs/labs/defects.md} describes
+ * <p>The source changes are in the resource folder {@code lab-defects}, and {@code testing/labs/defects.md} describes
  * them. {@link DefectSearchTest} has found the seeds.
  */
 enum Defect {

@@ -1,5 +1,5 @@
 /**
- * Searches all schedules of small groups of real cores; see {@code docs/internals/explorer.md}. Start with
+ * Searches all schedules of small groups of real cores; see {@code docs/internals/testing.md}. Start with
  * {@link io.jangada.testkit.explore.Worlds} and {@link io.jangada.testkit.explore.Search}.
  */
 @NullMarked

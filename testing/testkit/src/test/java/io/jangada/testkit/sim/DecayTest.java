@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Simulates clusters whose disks are damaged while nodes are stopped. As long as one intact copy is left, no committed
- * entry is lost, every node starts, and every cluster comes to rest. {@code docs/internals/simulation.md} explains how
+ * entry is lost, every node starts, and every cluster comes to rest. {@code docs/internals/testing.md} explains how
  * to replay a seed.
  */
 class DecayTest {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates only clusters that run on hosts, a third of them with damaged disks. {@code docs/internals/simulation.md}
+ * Simulates only clusters that run on hosts, a third of them with damaged disks. {@code docs/internals/testing.md}
  * explains how to replay a seed.
  */
 class HostSimulationTest {

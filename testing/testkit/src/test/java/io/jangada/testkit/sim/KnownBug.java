@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A trap of other Raft implementations, a fault that this project has fixed, or a bug for one checker of the simulator.
- * The files in {@code known-bugs} list them, in the format that {@code docs/internals/planted-bugs.md} describes.
+ * The files in {@code known-bugs} list them, in the format that {@code docs/internals/testing.md} describes.
  *
  * @param notes the lines of the form {@code key: value}
  * @param edits the changes of the source code that plant the bug; empty if there are none

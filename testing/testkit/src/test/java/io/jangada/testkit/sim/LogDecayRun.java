@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * fails after every few writes, and the disk is damaged at most restarts. So one run has more truncations, repairs and
  * resets next to a fault than hundreds of runs of a whole cluster.
  *
- * <p>At each start, the follower must keep the promises that {@code docs/internals/simulation.md} lists.
+ * <p>At each start, the follower must keep the promises that {@code docs/internals/testing.md} lists.
  */
 final class LogDecayRun {
     private static final NodeId SELF = NodeId.of(1);

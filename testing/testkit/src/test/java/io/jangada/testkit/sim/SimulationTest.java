@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates clusters of production nodes with many seeds. {@code docs/internals/simulation.md} explains how to replay a
+ * Simulates clusters of production nodes with many seeds. {@code docs/internals/testing.md} explains how to replay a
  * seed.
  */
 class SimulationTest {

@@ -86,7 +86,7 @@ final class ExportsTest {
 
     @Test
     void theManualAndTheJavadocMarkTheSamePackagesAsLowLevel() {
-        String[] parts = page("api.md").split("## Low-level packages");
+        String[] parts = page("README.md").split("## Low-level packages");
         List<String> checked = new ArrayList<>();
         for (Path file : SourceTree.files("package-info.java")) {
             String source = SourceTree.read(file);

@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
-/** The rules that keep the parts of a node apart (decision 0052). {@link HouseRulesTest} applies them. */
+/** The rules that keep the parts of a node apart (decisions.md). {@link HouseRulesTest} applies them. */
 final class NodeShapeRules {
     /** Requests and the wiring are data that parts pass on, and no parts themselves. */
     private static final Set<String> DATA =

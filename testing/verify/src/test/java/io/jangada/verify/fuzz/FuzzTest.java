@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each parser answers each input with a result or a clear error, within bounded time and memory.
- * {@code docs/internals/fuzzing.md} describes the system properties.
+ * {@code docs/internals/testing.md} describes the system properties.
  */
 @Tag("slow")
 final class FuzzTest {

@@ -1,4 +1,4 @@
-/** Fuzz tests of the parsers, with Jazzer. {@code docs/internals/fuzzing.md} describes how to run them. */
+/** Fuzz tests of the parsers, with Jazzer. {@code docs/internals/testing.md} describes how to run them. */
 @NullMarked
 package io.jangada.verify.fuzz;
 

@@ -11,12 +11,8 @@ import io.jangada.api.ProtectedBuilder;
 import io.jangada.api.Witness;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;
-import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.WorkerPool;
 import io.jangada.remote.RemoteClient;
@@ -27,15 +23,11 @@ import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionOptions;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SnapshotOptions;
-import io.jangada.transport.TransportConfig;
-import io.jangada.transport.TransportLimits;
-import io.jangada.transport.TransportTiming;
 import io.jangada.verify.SourceTree;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -58,7 +50,6 @@ final class SettingsPagesTest {
     private static final List<String> REFERENCES = List.of("as for a node", "from the builder");
 
     static Stream<Record> defaults() {
-        NodeId self = NodeId.of(1);
         return Stream.of(
                 Timing.DEFAULT,
                 Limits.DEFAULT,
@@ -66,20 +57,7 @@ final class SettingsPagesTest {
                 SnapshotLimits.DEFAULT,
                 SessionLimits.DEFAULT,
                 SessionOptions.DEFAULT,
-                RemoteLimits.DEFAULT,
-                TransportConfig.of(new ClusterId(1), self, InetSocketAddress.createUnresolved("n1", 1), Map.of()),
-                TransportTiming.DEFAULT,
-                TransportLimits.DEFAULT,
-                LogOptions.DEFAULT,
-                SnapshotOptions.DEFAULT,
-                NodeConfig.of(new RaftConfig(
-                        self,
-                        Membership.NONE,
-                        Timing.DEFAULT,
-                        Limits.DEFAULT,
-                        SnapshotLimits.DEFAULT,
-                        Options.DEFAULT)),
-                Options.DEFAULT);
+                RemoteLimits.DEFAULT);
     }
 
     @ParameterizedTest

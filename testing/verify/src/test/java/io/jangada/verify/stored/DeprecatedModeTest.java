@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/library/objects/old-data.md with folders that the real release 0.7.0 has written. */
+/** Follows docs/library/objects/evolution.md with folders that the real release 0.7.0 has written. */
 @Tag("release")
 @Timeout(2_400)
 final class DeprecatedModeTest {

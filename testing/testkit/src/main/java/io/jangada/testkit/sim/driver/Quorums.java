@@ -57,7 +57,7 @@ final class Quorums {
     }
 
     /**
-     * A damaged witness skips the entries that it has lost, although a full voter may still need them (decision 0025).
+     * A damaged witness skips the entries that it has lost, although a full voter may still need them (decisions.md).
      */
     private boolean lacksNeededEntries(SimNode node) {
         long skipped = node.isWitness() ? world.damagedNodes().baseAtRepair(node.id()) : 0;
