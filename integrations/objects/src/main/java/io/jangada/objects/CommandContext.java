@@ -12,7 +12,7 @@ public interface CommandContext {
      */
     Instant now();
 
-    /** Returns random numbers that are safe to store. They are predictable, so do not use them for secrets. */
+    /** Returns random numbers that are safe to store and cannot be guessed. */
     Random random();
 
     /**

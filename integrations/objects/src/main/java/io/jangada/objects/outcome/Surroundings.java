@@ -1,12 +1,12 @@
 package io.jangada.objects.outcome;
 
 import io.jangada.session.SessionClock;
+import java.security.SecureRandom;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public record Surroundings(SessionClock clock, Executor threads, Supplier<Random> random) {
     /** Returns the clock of this machine and its random numbers, with these threads. */
     public static Surroundings on(Executor threads) {
-        return new Surroundings(SessionClock.system(), threads, ThreadLocalRandom::current);
+        Random secure = new SecureRandom();
+        return new Surroundings(SessionClock.system(), threads, () -> secure);
     }
 
     /** Returns threads that start on demand, with the context class loader of the caller. They drop late tasks. */

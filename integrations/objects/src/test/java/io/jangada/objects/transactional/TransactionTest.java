@@ -19,12 +19,14 @@ import io.jangada.ports.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -404,6 +406,17 @@ final class TransactionTest {
                 .onRowChange(
                         state -> state.accounts,
                         (name, account) -> mirror.compute(name, (any, old) -> account == null ? null : account.cents));
+    }
+
+    @Test
+    void theRandomNumbersOfACommandCannotBeGuessed() throws IOException {
+        CompletableFuture<Random> generator = new CompletableFuture<>();
+
+        one.start(0, builder())
+                .execute(script((state, context) -> generator.complete(context.random())))
+                .join();
+
+        assertThat(generator.join()).isInstanceOf(SecureRandom.class);
     }
 
     @Test
