@@ -12,16 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A class that a pair of functions of the user converts to a string and back. Each conversion is checked. */
 public final class ValueBinding<T> extends Binding {
     private static final int MAX_SHOWN_CHARS = 100;
-    private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            try {
-                return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-            } catch (NoSuchMethodException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-    };
 
     private final Class<T> declared;
     private final Function<? super T, ? extends @Nullable String> format;
@@ -53,9 +43,11 @@ public final class ValueBinding<T> extends Binding {
     @Override
     void write(Object value, BindingScope out) throws IOException {
         String text = textOf(declared.cast(value));
-        T copy = valueOf(text);
-        if (HAS_EQUALS.get(value.getClass()) ? !value.equals(copy) : copy.getClass() != value.getClass()) {
-            throw failure("do not restore this " + value.getClass().getName() + " from " + shown(text), null);
+        if (!value.equals(valueOf(text))) {
+            throw failure(
+                    "do not restore this " + value.getClass().getName() + " from " + shown(text)
+                            + ", or that class needs a method equals",
+                    null);
         }
         out.json().writeString(text);
     }

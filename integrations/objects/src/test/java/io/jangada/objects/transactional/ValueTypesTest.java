@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +46,17 @@ final class ValueTypesTest {
             visit.flags.set(visit.flags.length());
             context.emit(visit);
             return visit;
+        }
+    }
+
+    static final class Filter {
+        final Map<String, Pattern> patterns = new Table<>();
+    }
+
+    record IgnoreCase(String text) implements Command<Filter, Boolean> {
+        @Override
+        public Boolean applyTo(Filter filter, CommandContext context) {
+            return filter.patterns.put(text, Pattern.compile(text, Pattern.CASE_INSENSITIVE)) == null;
         }
     }
 
@@ -136,6 +148,17 @@ final class ValueTypesTest {
                     .hasMessageContainingAll(".language", "value type Locale", problem);
             assertThat(site.<Map<String, Visit>>read(state -> state.visits)).isEmpty();
         });
+    }
+
+    @Test
+    void aValueWithoutEqualsIsRejectedBecauseItsStringCanOmitAField() {
+        TestObject<Filter> filter = TestObject.of(Replicated.transactional(Filter::new)
+                .commands(IgnoreCase.class)
+                .value(Pattern.class, Pattern::pattern, Pattern::compile));
+
+        assertThatThrownBy(() -> filter.execute(new IgnoreCase("a")))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContainingAll("java.util.regex.Pattern", "equals");
     }
 
     @Test
