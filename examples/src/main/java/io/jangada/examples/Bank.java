@@ -27,6 +27,7 @@ public final class Bank {
         Replicated.Builder<Bank> builder = Replicated.transactional(Bank::new)
                 .commands(Deposit.class)
                 .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
+                .secret(Path.of("bank.secret")) // Gives mutual TLS between the members.
                 .directory(Path.of("bank-" + args[0].replace(':', '-')));
         try (Replicated<Bank> bank = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {

@@ -2,7 +2,10 @@ package io.jangada.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +23,8 @@ final class ProgramsTest {
 
     @Test
     void bank() throws Exception {
+        byte[] secret = SecureRandom.getSeed(32);
+        Files.write(folder.resolve("bank.secret"), Base64.getEncoder().encode(secret));
         try (ExampleGroup group = new ExampleGroup(Bank.class, folder)) {
             for (int id = 1; id <= 3; id++) {
                 assertThat(group.type(id, "ana 500")).isEqualTo(Integer.toString(500 * id));
