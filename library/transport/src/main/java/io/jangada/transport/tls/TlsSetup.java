@@ -12,10 +12,13 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -32,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the TLS engines and sockets of one port or client, from its current credentials. They use TLS 1.3. If files
- * name the authorities, each connection gets a new context, so that no resumed session skips a check. Thread-safe.
+ * name the authorities, each connection gets a new context, so that no resumed session skips a check. The exception
+ * is {@link #resumingServerEngines}. Thread-safe.
  */
 public final class TlsSetup implements AutoCloseable {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -111,7 +115,22 @@ public final class TlsSetup implements AutoCloseable {
 
     /** Returns an engine for an incoming connection. {@code rule} can replace the check of the authorities in files. */
     public SSLEngine serverEngine(UnaryOperator<X509TrustManager> rule) {
-        SSLEngine engine = incoming(rule).createSSLEngine();
+        return serverEngineOf(incoming(rule));
+    }
+
+    /**
+     * Returns a source of engines for incoming connections, whose clients can resume their sessions until the
+     * credentials change or a certificate expires. Not for a setup {@linkplain #ofContext of a context}.
+     *
+     * @param check returns the reason to refuse a verified certificate, or null. Its result must not change
+     */
+    public Supplier<SSLEngine> resumingServerEngines(Function<X509Certificate, @Nullable String> check) {
+        ServerSessions sessions = new ServerSessions(Objects.requireNonNull(own), check, InstantSource.system());
+        return () -> serverEngineOf(sessions.context());
+    }
+
+    private SSLEngine serverEngineOf(SSLContext context) {
+        SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         engine.setSSLParameters(forServer(engine.getSSLParameters()));
         return engine;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -58,12 +59,12 @@ public final class ClientTls implements AutoCloseable {
 
     private final TlsSettings settings;
     private final TlsSetup setup;
-    private final Function<X509Certificate, @Nullable String> check;
+    private final Supplier<SSLEngine> engines;
     private final List<String> supportedSuites;
     private final Map<ChannelHandlerContext, SSLSession> verified = new ConcurrentHashMap<>();
 
     private ClientTls(TlsSettings settings, TlsSetup setup, Function<X509Certificate, @Nullable String> check) {
-        this.check = check;
+        this.engines = setup.resumingServerEngines(check);
         this.supportedSuites = settings.cipherSuites().isEmpty()
                 ? List.of()
                 : List.of(setup.clientSockets().getSupportedCipherSuites());
@@ -131,7 +132,7 @@ public final class ClientTls implements AutoCloseable {
 
     /** Lets a new connection begin with TLS. */
     public void addTo(ChannelPipeline pipeline, ClientBudget budget) {
-        SSLEngine engine = setup.serverEngine(authorities -> new CheckedTrust(authorities, check));
+        SSLEngine engine = engines.get();
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(PROTOCOLS);
         parameters.setProtocols(settings.versions().toArray(String[]::new));

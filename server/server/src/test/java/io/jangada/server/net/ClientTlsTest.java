@@ -38,6 +38,10 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +53,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.LongPredicate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -287,8 +292,7 @@ class ClientTlsTest {
         }
     }
 
-    @Test
-    void theCommonNameOfACertificateIsAUser() throws Exception {
+    private void enableUsers() throws Exception {
         for (KvRequest request : List.of(
                 new AuthRequest.AddUser("root", ""),
                 new AuthRequest.AddRole("root"),
@@ -297,6 +301,11 @@ class ClientTlsTest {
                 new AuthRequest.Enable(AccessControl.newTokenKey()))) {
             assertThat(member.propose(AuthorizedRequest.ofServer(request))).isNotInstanceOf(KvResponse.Refused.class);
         }
+    }
+
+    @Test
+    void theCommonNameOfACertificateIsAUser() throws Exception {
+        enableUsers();
         try (ClientPort port = open(true)) {
             Path authorities = folder.resolve("ca.crt");
             assertThat(count(port, ServerTrust.of(authorities, certificateOf("root"))))
@@ -389,25 +398,55 @@ class ClientTlsTest {
         }
     }
 
-    /** A resumed session would skip the check of the certificate, which may have expired since. */
     @Test
-    void sessionsAreResumedOnlyIfClientsNeedNoCertificate() throws Exception {
+    void sessionsAreResumed() throws Exception {
         TlsFiles own = write("client", authority.issue(profile(Use.CLIENT)));
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
             for (boolean checksClients : List.of(true, false)) {
                 try (ClientPort port = open(checksClients, List.of(version))) {
-                    SSLContext context =
-                            TlsCredentials.read(own).context(TlsCredentials.trustOf(folder.resolve("ca.crt")));
+                    SSLContext context = contextOf(own);
                     long first = sessionCreationTime(context, port);
-                    while (System.currentTimeMillis() <= first) {
-                        Thread.onSpinWait();
-                    }
-                    assertThat(sessionCreationTime(context, port) == first)
-                            .as(version)
-                            .isEqualTo(!checksClients);
+                    assertThat(sessionCreationTime(context, port)).as(version).isEqualTo(first);
                 }
             }
         }
+    }
+
+    @Test
+    void aResumedSessionKeepsItsUser() throws Exception {
+        enableUsers();
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            try (ClientPort port = open(true, List.of(version))) {
+                for (String user : List.of("root", "guest")) {
+                    SSLContext context = contextOf(certificateOf(user));
+                    long first = creationTimeOf(range(context, port).sslSession().orElseThrow());
+                    HttpResponse<byte[]> response = range(context, port);
+                    assertThat(response.sslSession().orElseThrow().getCreationTime())
+                            .isEqualTo(first);
+                    assertThat(response.headers().firstValue("grpc-message").orElse(""))
+                            .isEqualTo(user.equals("root") ? "" : "etcdserver: permission denied");
+                    assertThat(response.body().length > 0).isEqualTo(user.equals("root"));
+                }
+            }
+        }
+    }
+
+    /** Sends a gRPC call on a new connection. Our own client resumes no sessions. */
+    private static HttpResponse<byte[]> range(SSLContext context, ClientPort port) throws Exception {
+        byte[] serializableReadOfA = {0, 0, 0, 0, 5, 0x0A, 1, 'a', 0x38, 1};
+        try (HttpClient client = HttpClient.newBuilder().sslContext(context).build()) {
+            return client.send(
+                    HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port.number() + "/etcdserverpb.KV/Range"))
+                            .header("content-type", "application/grpc")
+                            .timeout(Duration.ofMinutes(1))
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(serializableReadOfA))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofByteArray());
+        }
+    }
+
+    private SSLContext contextOf(TlsFiles own) throws IOException {
+        return TlsCredentials.read(own).context(TlsCredentials.trustOf(folder.resolve("ca.crt")));
     }
 
     private static long sessionCreationTime(SSLContext context, ClientPort port) throws IOException {
@@ -415,8 +454,16 @@ class ClientTlsTest {
             socket.setSoTimeout(60_000);
             request(socket, "/version");
             assertThat(read(socket)).startsWith("HTTP/1.1 200 ");
-            return socket.getSession().getCreationTime();
+            return creationTimeOf(socket.getSession());
         }
+    }
+
+    /** Returns only when a new session would have a later time. */
+    private static long creationTimeOf(SSLSession session) {
+        while (System.currentTimeMillis() <= session.getCreationTime()) {
+            Thread.onSpinWait();
+        }
+        return session.getCreationTime();
     }
 
     @Test
