@@ -29,6 +29,8 @@ module io.jangada.kv {
     // The server converts the stream of a state from and to the files of etcd.
     exports io.jangada.kv.encoding to
             io.jangada.server;
+    exports io.jangada.kv.index to
+            io.jangada.server;
     exports io.jangada.kv.mvcc to
             io.jangada.server;
 }

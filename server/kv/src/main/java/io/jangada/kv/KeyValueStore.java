@@ -31,6 +31,7 @@ import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.mvcc.LeaseTable;
 import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.RangeRead;
+import io.jangada.kv.mvcc.RevisionScan;
 import io.jangada.kv.mvcc.StateReader;
 import io.jangada.kv.mvcc.Transaction;
 import io.jangada.kv.mvcc.View;
@@ -217,6 +218,17 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     public BackupState backup() {
         try (View view = generations.acquire()) {
             return new BackupState(view);
+        }
+    }
+
+    /**
+     * Returns the same state as {@link #backup}, in the order of revisions.
+     *
+     * @param sizeListener receives the memory that this call is about to use
+     */
+    public RevisionScan backupByRevision(LongConsumer sizeListener) {
+        try (View view = generations.acquire()) {
+            return new RevisionScan(view, sizeListener);
         }
     }
 

@@ -100,14 +100,19 @@ public final class StateRecords implements AutoCloseable {
                     Version.encode(view.keyValue(replaced)));
         }
         sendEvents(receiver);
-        sendStored(RecordKeys.leaseBegin(), RecordKeys.leaseEnd(), receiver);
+        sendStored(view, RecordKeys.leaseBegin(), RecordKeys.leaseEnd(), receiver);
         for (RowAddresses.Reader rows = leased.reader(); rows.hasNext(); ) {
             Row row = view.storedRow(rows.next());
             receiver.accept(RecordKeys.leasedKey(row.lease(), row.key()), NOTHING);
         }
-        sendStored(RecordKeys.alarmBegin(), end, receiver);
+        sendAfterLeases(view, end, receiver);
+    }
+
+    /** Passes on the records that follow the keys of leases, except those of tokens from this key on. */
+    static void sendAfterLeases(View view, byte[] end, Receiver receiver) throws IOException {
+        sendStored(view, RecordKeys.alarmBegin(), end, receiver);
         if (end[0] <= RecordKeys.TOKEN) {
-            sendStored(new byte[] {RecordKeys.ENDED_TOKEN}, RecordKeys.storeEnd(), receiver);
+            sendStored(view, new byte[] {RecordKeys.ENDED_TOKEN}, RecordKeys.storeEnd(), receiver);
         }
     }
 
@@ -135,7 +140,7 @@ public final class StateRecords implements AutoCloseable {
         return record;
     }
 
-    private void sendStored(byte[] from, byte[] to, Receiver receiver) throws IOException {
+    static void sendStored(View view, byte[] from, byte[] to, Receiver receiver) throws IOException {
         try (Cursor records = view.records().scan(from, to)) {
             while (records.next()) {
                 receiver.accept(records.key(), records.value());

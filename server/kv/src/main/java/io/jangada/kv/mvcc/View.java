@@ -1,5 +1,6 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.engine.Snapshot;
@@ -126,6 +127,16 @@ public final class View implements State, AutoCloseable {
     Row storedRow(Moment event) {
         byte[] key = RecordKeys.row(event.revision(), event.sub());
         return RowRecords.decode(key, read(key, event.revision(), ANY_LENGTH));
+    }
+
+    /** Moves a cursor of the records to its next entry, and reports damage. Returns false at the end. */
+    boolean advance(Cursor cursor) {
+        try {
+            return cursor.next();
+        } catch (EngineException e) {
+            owner.report(e);
+            throw e;
+        }
     }
 
     private byte[] read(byte[] key, long revision, int length) {

@@ -8,6 +8,7 @@ import io.jangada.backup.store.ArrayOutput;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.mvcc.RevisionScan;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.GrpcErrors;
@@ -17,9 +18,8 @@ import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.data.BackupHeader;
 import io.jangada.server.data.BackupWriter;
-import io.jangada.server.etcdfile.EtcdExport;
-import io.jangada.server.etcdfile.Progress;
 import io.jangada.server.etcdfile.Scratch;
+import io.jangada.server.etcdfile.StoreExport;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,15 +99,18 @@ final class Backups {
     }
 
     private void run(Caller caller, BlobStream blobs) {
-        try (BackupState state = hold()) {
-            blobs.stateBytes = state.heapBytes();
-            blobs.charge(0);
-            // A snapshot with users may have replaced an empty store since the call was checked.
-            access.requireRoot(caller);
+        try {
             if (settings.forEtcd()) {
-                writeForEtcd(state, blobs);
+                try (RevisionScan state = hold(() -> store.backupByRevision(blobs::charge))) {
+                    // A snapshot with users may have replaced an empty store since the call was checked.
+                    access.requireRoot(caller);
+                    writeForEtcd(state, blobs);
+                }
             } else {
-                write(state, blobs);
+                try (BackupState state = hold(store::backup)) {
+                    access.requireRoot(caller);
+                    write(state, blobs);
+                }
             }
             blobs.end(null);
         } catch (ClientGoneException e) {
@@ -121,6 +125,7 @@ final class Backups {
     }
 
     private void write(BackupState state, BlobStream blobs) throws IOException {
+        blobs.charge(state.heapBytes());
         BackupHeader header = new BackupHeader(
                 clusterView.cluster(),
                 clusterView.self(),
@@ -137,18 +142,17 @@ final class Backups {
     }
 
     /** The file can start only when its size is known. Until then, empty messages show that this member works. */
-    private void writeForEtcd(BackupState state, BlobStream blobs) throws ClientGoneException {
+    private void writeForEtcd(RevisionScan state, BlobStream blobs) throws ClientGoneException {
         Scratch.Place scratch = new Scratch.Place(settings.folder(), settings.reserveBytes() + MARGIN_BYTES);
-        try (EtcdExport export = new EtcdExport(scratch, Map.of())) {
-            state.forEachRecord(export.andThen((key, value) -> blobs.working(export)));
-            Progress progress = (step, done, total) -> blobs.working(export);
-            export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)
+        try {
+            blobs.charge(state.heapBytes());
+            StoreExport.write(state, scratch, blobs, blobs::working)
                     .forEach(note -> LOG.warn("the backup in etcd's format is limited: {}", note));
             LOG.info(
                     "sent a backup of revision {} with {} bytes in etcd's format."
                             + " Restore it with 'jangada snapshot restore'"
                             + " or 'etcdutl snapshot restore'",
-                    state.revision(),
+                    state.meta().revision(),
                     blobs.sent);
         } catch (IOException | UncheckedIOException e) {
             if ((e instanceof UncheckedIOException ? e.getCause() : e) instanceof ClientGoneException gone) {
@@ -160,9 +164,9 @@ final class Backups {
         }
     }
 
-    private BackupState hold() {
+    private static <T> T hold(Supplier<T> state) {
         try {
-            return store.backup();
+            return state.get();
         } catch (IllegalStateException e) {
             LOG.debug("cannot start a backup: the store is closed", e);
             throw new ServerException(ServerError.STOPPED);
@@ -178,7 +182,6 @@ final class Backups {
         private final EventLoop eventLoop;
         private final Charge work;
         private long charged;
-        private long stateBytes;
         private byte[] blob = new byte[BLOB_BYTES];
         private int filled;
         private long sent;
@@ -192,9 +195,9 @@ final class Backups {
             this.work = work;
         }
 
-        /** Charges the next message, the state and these bytes. Small changes wait: the budget has one lock. */
+        /** Charges the next message and these bytes. Small changes wait: the budget has one lock. */
         void charge(long bytes) {
-            long change = BLOB_BYTES + stateBytes + bytes - charged;
+            long change = BLOB_BYTES + bytes - charged;
             if (Math.abs(change) >= BLOB_BYTES) {
                 work.add(Use.WORK, change);
                 charged += change;
@@ -242,9 +245,9 @@ final class Backups {
             }
         }
 
-        /** Charges the export. Sends a message, which can be empty, if the previous one is a second old. */
-        void working(EtcdExport export) {
-            charge(export.heapBytes());
+        /** Charges these bytes. Sends a message, which can be empty, if the previous one is a second old. */
+        void working(long heapBytes) {
+            charge(heapBytes);
             try {
                 if (System.nanoTime() - sentNanos >= SILENCE_NANOS) {
                     send();

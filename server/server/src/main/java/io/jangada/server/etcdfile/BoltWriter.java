@@ -3,7 +3,7 @@ package io.jangada.server.etcdfile;
 import static io.jangada.server.etcdfile.BoltLayout.ELEMENT_BYTES;
 import static io.jangada.server.etcdfile.BoltLayout.HEADER_BYTES;
 
-import java.io.BufferedOutputStream;
+import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a bbolt file and its digest as a stream. It builds each tree from the leaves upwards, and keeps the elements
- * of about one page for each level in memory.
+ * Writes a bbolt file and its digest as a stream. It builds each tree from the leaves upwards, and keeps the keys of
+ * one node for each level in memory.
  *
  * <p>The first pages contain the number of the last one. So a first pass only counts the pages, and reads no values.
  */
@@ -28,9 +28,13 @@ final class BoltWriter {
     private static final int FREE_LIST_PAGE = 2;
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /** A node takes further elements and pages until at most this part of it is unused. */
+    private static final int UNUSED_DIVISOR = 16;
+
     private final int pageBytes;
-    /** Null in the first pass. */
-    private final @Nullable OutputStream out;
+    private final byte[] padding;
+    /** Null in the first pass. Its fixed integers are little-endian, like those of bbolt. */
+    private final @Nullable CodedOutputStream out;
 
     private long nextPage = FREE_LIST_PAGE + 1;
 
@@ -41,14 +45,15 @@ final class BoltWriter {
         void addTo(Tree tree) throws IOException;
     }
 
-    /** Reads a value. */
+    /** Writes a value. The values of a tree are written in the order of their keys. */
     @FunctionalInterface
     interface Value {
-        byte[] read() throws IOException;
+        void writeTo(CodedOutputStream out) throws IOException;
     }
 
-    private BoltWriter(int pageBytes, @Nullable OutputStream out) {
+    private BoltWriter(int pageBytes, @Nullable CodedOutputStream out) {
         this.pageBytes = pageBytes;
+        this.padding = new byte[pageBytes];
         this.out = out;
     }
 
@@ -57,22 +62,23 @@ final class BoltWriter {
         BoltWriter counter = new BoltWriter(pageBytes, null);
         long root = counter.buckets(buckets);
         MessageDigest digest = BoltLayout.digest();
-        OutputStream out = new BufferedOutputStream(new DigestOutputStream(target, digest), BUFFER_BYTES);
+        CodedOutputStream out = CodedOutputStream.newInstance(new DigestOutputStream(target, digest), BUFFER_BYTES);
         BoltWriter writer = new BoltWriter(pageBytes, out);
-        out.write(writer.meta(0, root, counter.nextPage));
-        out.write(writer.meta(1, root, counter.nextPage));
-        out.write(writer.page(FREE_LIST_PAGE, BoltLayout.FREE_LIST, 0, 1));
+        out.writeRawBytes(writer.meta(0, root, counter.nextPage));
+        out.writeRawBytes(writer.meta(1, root, counter.nextPage));
+        out.writeRawBytes(writer.emptyPage(FREE_LIST_PAGE, BoltLayout.FREE_LIST));
         if (writer.buckets(buckets) != root) {
             throw new IllegalStateException("the content of a bucket has changed between the two passes");
         }
         // etcd sends the digest as a message of its own.
         out.flush();
+        target.flush();
         target.write(digest.digest());
         target.flush();
     }
 
     private byte[] meta(int number, long root, long pages) {
-        byte[] bytes = page(number, BoltLayout.META, 0, 1);
+        byte[] bytes = emptyPage(number, BoltLayout.META);
         ByteBuffer page = BoltLayout.wrap(bytes)
                 .putInt(BoltLayout.MAGIC_AT, BoltLayout.MAGIC)
                 .putInt(BoltLayout.VERSION_AT, BoltLayout.VERSION)
@@ -85,14 +91,8 @@ final class BoltWriter {
         return bytes;
     }
 
-    private byte[] page(long number, short type, int count, int span) {
-        byte[] page = new byte[span * pageBytes];
-        BoltLayout.wrap(page)
-                .putLong(number)
-                .putShort(type)
-                .putShort((short) count)
-                .putInt(span - 1);
-        return page;
+    private byte[] emptyPage(long number, short type) {
+        return BoltLayout.wrap(new byte[pageBytes]).putLong(number).putShort(type).array();
     }
 
     /** Returns the root page of the file. */
@@ -113,17 +113,24 @@ final class BoltWriter {
     /** The tree of one bucket. */
     final class Tree {
         private final Level leaves;
+        private byte @Nullable [] lastKey;
 
         private Tree(int flags) {
             this.leaves = new Level(BoltLayout.LEAF, flags);
         }
 
         void add(byte[] key, byte[] value) throws IOException {
-            add(key, value.length, () -> value);
+            add(key, value.length, out -> out.writeRawBytes(value));
         }
 
         void add(byte[] key, int valueBytes, Value value) throws IOException {
             leaves.add(new Item(key, valueBytes, value, 0));
+            lastKey = key;
+        }
+
+        /** Returns the key of the last element; null if there is none. */
+        byte @Nullable [] lastKey() {
+            return lastKey;
         }
 
         /** Returns whether this pass only counts the pages. */
@@ -159,7 +166,7 @@ final class BoltWriter {
         private final short type;
         private final int flags;
         private final List<Item> items = new ArrayList<>();
-        /** The size of a page with all items but the last two, which stay for the last page. */
+        /** The size of a node with all items but the last two, which stay for the last node. */
         private long bytes = HEADER_BYTES;
 
         private @Nullable Level parent;
@@ -174,11 +181,16 @@ final class BoltWriter {
             int ready = items.size() - MIN_ITEMS;
             if (ready > 0) {
                 bytes += items.get(ready - 1).bytes();
-                if (ready >= MIN_ITEMS && bytes + items.get(ready).bytes() > pageBytes) {
+                if (ready >= MIN_ITEMS && isFull(items.get(ready))) {
                     writeChild(items.subList(0, ready));
                     bytes = HEADER_BYTES;
                 }
             }
+        }
+
+        private boolean isFull(Item next) {
+            int unused = Math.floorMod(-bytes, pageBytes);
+            return next.bytes() > unused && unused <= (bytes + unused) / UNUSED_DIVISOR;
         }
 
         /** Writes the remaining pages of this and all higher levels, and returns the root. */
@@ -190,7 +202,7 @@ final class BoltWriter {
         private Level writeChild(List<Item> content) throws IOException {
             Level above = parent == null ? new Level(BoltLayout.BRANCH, 0) : parent;
             parent = above;
-            above.add(new Item(content.get(0).key, 0, () -> new byte[0], write(content)));
+            above.add(new Item(content.get(0).key, 0, _ -> {}, write(content)));
             content.clear();
             return above;
         }
@@ -201,25 +213,38 @@ final class BoltWriter {
             long number = nextPage;
             nextPage += span;
             if (out != null) {
-                out.write(encode(content, page(number, type, content.size(), span)));
+                int start = out.getTotalBytesWritten();
+                out.writeFixed64NoTag(number);
+                out.writeFixed32NoTag(type | (content.size() << Short.SIZE));
+                out.writeFixed32NoTag(span - 1);
+                encode(content, out);
+                if (out.getTotalBytesWritten() - start != length) {
+                    throw new IllegalStateException("a value in page " + number + " has another length than announced");
+                }
+                out.writeRawBytes(padding, 0, Math.floorMod(-length, pageBytes));
             }
             return number;
         }
 
-        private byte[] encode(List<Item> content, byte[] target) throws IOException {
-            ByteBuffer page = BoltLayout.wrap(target).position(HEADER_BYTES);
-            int at = HEADER_BYTES + content.size() * ELEMENT_BYTES;
+        private void encode(List<Item> content, CodedOutputStream target) throws IOException {
+            int distance = content.size() * ELEMENT_BYTES;
             for (Item item : content) {
-                int distance = at - page.position();
                 if (type == BoltLayout.LEAF) {
-                    page.putInt(flags).putInt(distance).putInt(item.key.length).putInt(item.valueBytes);
-                } else {
-                    page.putInt(distance).putInt(item.key.length).putLong(item.child);
+                    target.writeFixed32NoTag(flags);
                 }
-                page.put(at, item.key).put(at + item.key.length, item.value.read());
-                at += item.key.length + item.valueBytes;
+                target.writeFixed32NoTag(distance);
+                target.writeFixed32NoTag(item.key.length);
+                if (type == BoltLayout.LEAF) {
+                    target.writeFixed32NoTag(item.valueBytes);
+                } else {
+                    target.writeFixed64NoTag(item.child);
+                }
+                distance += item.key.length + item.valueBytes - ELEMENT_BYTES;
             }
-            return target;
+            for (Item item : content) {
+                target.writeRawBytes(item.key);
+                item.value.writeTo(target);
+            }
         }
     }
 }

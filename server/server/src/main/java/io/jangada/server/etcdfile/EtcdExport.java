@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 /**
  * Converts the records of a state to a backup in the format of etcd 3.4, which etcd 3.5 and 3.6 read too.
  *
- * <p>The state orders versions by key, and etcd orders them by revision. So the export keeps all versions in a
- * temporary file and sorts their offsets. Not thread-safe.
+ * <p>The stream of a state orders versions by key, and etcd orders them by revision. So the export keeps all versions
+ * in a temporary file and sorts their offsets. An open store needs neither: see {@link StoreExport}. Not thread-safe.
  */
 public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
     /** The order of the items of one key and revision. */
@@ -45,7 +45,6 @@ public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
 
     private final TableExport tables;
     private long serial;
-    private long lastRevision;
 
     /** @param passwords the new passwords of some users, by their names */
     public EtcdExport(Scratch.Place scratch, Map<String, String> passwords) {
@@ -127,13 +126,27 @@ public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
      */
     public List<String> write(long index, long revision, long compactRevision, OutputStream out, Progress progress)
             throws IOException {
-        SortedMap<String, BoltWriter.Content> buckets = new TreeMap<>();
-        tables.addTo(buckets);
         PutPositions positions = new PutPositions();
         puts.forEach(progress, "Sorting the history", positions::add);
         positions.endGroup();
+        return writeFile(index, revision, compactRevision, tree -> addRows(tree, progress), tables, out);
+    }
+
+    /** Writes a backup with these versions and deletions, and returns the notes of the tables. */
+    static List<String> writeFile(
+            long index,
+            long revision,
+            long compactRevision,
+            BoltWriter.Content rows,
+            TableExport tables,
+            OutputStream out)
+            throws IOException {
+        SortedMap<String, BoltWriter.Content> buckets = new TreeMap<>();
+        tables.addTo(buckets);
         buckets.put(EtcdSchema.KEYS, tree -> {
-            addRows(tree, progress);
+            rows.addTo(tree);
+            byte[] last = tree.lastKey();
+            long lastRevision = last == null ? 1 : ByteBuffer.wrap(last).getLong();
             // etcd derives its revision from the last element and the compaction. Its own tools raise it in this way.
             if (revision > Math.max(lastRevision, compactRevision)) {
                 tree.add(EtcdSchema.position(revision, 0, false), new byte[0]);
@@ -155,13 +168,11 @@ public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
     }
 
     private void addRows(BoltWriter.Tree tree, Progress progress) throws IOException {
-        lastRevision = 1;
         rows.forEach(progress, tree.onlyCounts() ? "Counting the pages" : "Writing the file", (key, stored) -> {
             ByteBuffer position = ByteBuffer.wrap(stored);
             int length = position.getInt();
             long offset = position.getLong();
-            tree.add(key, length, () -> messages.read(offset, length));
-            lastRevision = ByteBuffer.wrap(key).getLong();
+            tree.add(key, length, out -> out.writeRawBytes(messages.read(offset, length)));
         });
     }
 
