@@ -16,6 +16,7 @@ import io.jangada.backup.store.DiskRoom;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
 import io.jangada.backup.store.StoreUnreachableException;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.storage.PortableSnapshot;
 import java.io.BufferedInputStream;
@@ -36,11 +37,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that writes the backups of one member. The store alone decides whether one is due. */
+/**
+ * The thread that writes the backups of one member. The store alone decides whether one is due.
+ *
+ * <p>The leader looks at the start of each period. Followers look at a folder too, because each member can have its
+ * own. They do that in the middle of the period, when a shared folder usually has the backup of the leader.
+ */
 final class BackupSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
     private static final String NOTE = "JANGADA-BACKUPS.txt";
     private static final String README = "Each subfolder group-* has the scheduled backups of one Jangada group.\n";
+    private static final long FIRST_WAIT_MILLIS = 60_000;
     private static final long FIRST_RETRY_MILLIS = 1000;
     private static final long LAST_RETRY_MILLIS = Duration.ofMinutes(15).toMillis();
     private static final int PIECE_BYTES = 256 << 10;
@@ -61,6 +68,7 @@ final class BackupSchedule {
     private volatile @Nullable Instant lastSuccess;
     private volatile @Nullable Throwable lastFailure;
     private boolean groupIsChecked;
+    private boolean hasWaited;
 
     BackupSchedule(RaftNode<?> node, ArchiveUrl url, Duration period, int keep) {
         this.node = node;
@@ -136,15 +144,23 @@ final class BackupSchedule {
 
     /** Returns the milliseconds until the next attempt. */
     private long attempt() throws IOException, ExecutionException, InterruptedException {
-        if (!leads.getAsBoolean()) {
+        boolean follows = !leads.getAsBoolean();
+        if (follows && (url.folder() == null || isWitness())) {
             if (lastFailure != null) {
                 probe();
             }
             return Long.MAX_VALUE;
         }
+        if (follows && !hasWaited) {
+            // While a group starts, its members could find no quorum, or choose different subfolders.
+            hasWaited = true;
+            return Math.min(period.toMillis() / 2, FIRST_WAIT_MILLIS);
+        }
         Instant now = node.groupTime().get();
         long startNanos = System.nanoTime();
         Instant periodStart = now.minusMillis(Math.floorMod(now.toEpochMilli(), period.toMillis()));
+        // The members decide the subfolder, so they must be current.
+        node.readBarrier().get();
         Path scratch = requireNonNullElse(url.folder(), Path.of(System.getProperty("java.io.tmpdir")));
         DiskRoom room =
                 new DiskRoom(scratch, Math.min(FREE_BYTES, scratch.toFile().getTotalSpace() / 2));
@@ -161,8 +177,17 @@ final class BackupSchedule {
             lastSuccess = newest;
             series.prune(keep);
         }
-        Duration left = Duration.between(now, periodStart.plus(period)).minusNanos(System.nanoTime() - startNanos);
-        return left.toMillis() + 1;
+        return millisUntilDue(now, follows) - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    private long millisUntilDue(Instant now, boolean follows) {
+        long millis = period.toMillis();
+        return millis - Math.floorMod(now.toEpochMilli() + (follows ? millis / 2 : 0), millis) + 1;
+    }
+
+    private boolean isWitness() {
+        RaftStatus status = node.status().raft();
+        return status.currentMembership().infoOf(status.self()).isWitness();
     }
 
     private void probe() throws IOException {

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Writes one {@linkplain RaftNode#backup backup} of a group in each period, and deletes the oldest. Start it on each
- * member with the same arguments; the leader does the work. Thread-safe.
+ * member with the same arguments. The leader writes the backup, and a follower only if its folder lacks it.
+ * Thread-safe.
  *
  * <p>A URL is the path of a folder, {@code file:FOLDER} or {@code s3://BUCKET/PREFIX}. Each group has its own subfolder
  * there, and deletes nothing outside it. A new, restored or recovered group gets a new subfolder.
@@ -125,7 +126,7 @@ public final class ScheduledBackups implements AutoCloseable {
         }
     }
 
-    /** Returns the {@link Stored#time} of the newest backup that this member has written or found as the leader. */
+    /** Returns the {@link Stored#time} of the newest backup that this member has written or found. */
     public Optional<Instant> lastSuccess() {
         return schedule.lastSuccess();
     }

@@ -201,6 +201,27 @@ final class ScheduledBackupsTest {
     }
 
     @Test
+    void theOwnFolderOfAFormerLeaderGetsTheLaterCommands() throws Exception {
+        List<RaftNode<String>> nodes = members();
+        RaftNode<String> former = StableLeader.elect(nodes);
+        propose(former, "red");
+        ScheduledBackups backups = rig.own(ScheduledBackups.start(former, url(), SECOND, 5));
+        until(() -> backups.lastSuccess().isPresent());
+        RaftNode<String> leader = transfer(former, nodes.get((nodes.indexOf(former) + 1) % 3));
+        propose(leader, "blue");
+        Instant written = leader.groupTime().get();
+        until(() -> backups.lastSuccess().orElseThrow().isAfter(written));
+        rig.stopAll();
+
+        ScheduledBackups.downloadLatest(url(), rig.path("latest"));
+        Word state = new Word();
+        assertThat(alone("restored", state, rig.path("latest"))
+                        .read(() -> state.word)
+                        .get())
+                .isEqualTo("blue");
+    }
+
+    @Test
     void aGroupKeepsItsSubfolderWhileItsMembersChange() throws Exception {
         List<RaftNode<String>> nodes = members();
         RaftNode<String> leader = StableLeader.elect(nodes);
