@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class ComparisonsTest {
         long count;
         int version = 1;
         int open;
+        boolean hasDigest = true;
         OptionalLong table = OptionalLong.empty();
         Runnable whileRead = () -> {};
         Runnable whileTaken = () -> {};
@@ -78,6 +81,9 @@ class ComparisonsTest {
 
         @Override
         public Optional<StateSnapshot> stateForDigest() {
+            if (!hasDigest) {
+                return Optional.empty();
+            }
             whileTaken.run();
             table.ifPresent(SessionListener.Current.get()::tableDigest);
             byte[] state = bytes(version + " " + count);
@@ -355,19 +361,81 @@ class ComparisonsTest {
         assertThat(status(2).raft().currentMembership().members()).isEqualTo(ids(2, 3));
     }
 
-    @Test
-    void aRestartLetsTheLastSuspectGiveItsStateToTheMemberThatTheQuorumNeeds() {
+    /** Leaves nodes 1 and 2 with different states in their snapshots. Returns the marker files of both. */
+    private List<Set<String>> dispute() {
         start(3, 0);
+        List<Set<String>> files = List.of(group.addFolder(NodeId.of(1)), group.addFolder(NodeId.of(2)));
+        restart(1, 1);
+        restart(2, 1);
+        group.pass(5_000);
+        await(group.elect().transferLeadership(NodeId.of(1), MINUTE));
         count(1).count = 100;
         leaveThirdBehindASnapshot();
         group.pass(70_000);
-        group.cutOff.add(NodeId.of(2));
-        group.pass(70_000);
-        assertThat(count(3).count).isEqualTo(1);
+        return files;
+    }
 
-        restart(1, 1);
+    /** Draws restarts, partitions and the end of the dispute. Until that end, node 3 must get neither state. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void aSuspectKeepsItsStateToItselfThroughRestartsUntilTheDisputeEnds(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Set<String>> files = dispute();
+        for (int step = 0; step < 10; step++) {
+            group.cutOff.clear();
+            if (random.nextBoolean()) {
+                group.cutOff.add(NodeId.of(random.nextInt(1, 4)));
+            }
+            restart(random.nextInt(1, 4), 1);
+            group.pass(random.nextInt(15_000));
+            assertThat(count(3).count).as("step %d", step).isLessThanOrEqualTo(1);
+        }
+
+        group.cutOff.clear();
+        if (random.nextBoolean()) {
+            group.cutOff.add(NodeId.of(2));
+            assertThat(files.get(0).remove("DISPUTED-2")).isTrue();
+            restart(1, 1);
+        } else {
+            group.pass(20_000);
+            long leader = group.elect().status().raft().self().value();
+            count(3 - leader).count = count(leader).count;
+            compare(leader);
+            group.pass(1_000);
+            assertThat(files).allMatch(names -> names.stream().noneMatch(name -> name.startsWith("DISPUTED")));
+        }
         group.pass(70_000);
+        assertThat(count(3).count).isEqualTo(count(1).count);
+    }
+
+    /** A leader that still loads its state does not know yet that it has digests. */
+    @Test
+    void aStoredDisputeHoldsTheSnapshotOfALeaderWithoutDigests() {
+        dispute();
+        group.cutOff.add(NodeId.of(2));
+        Count count = new Count();
+        count.hasDigest = false;
+        group.otherMachines.put(NodeId.of(1), () -> count);
+        group.restart(NodeId.of(1));
+        group.pass(20_000);
+
+        assertThat(status(1).raft().leads()).isTrue();
+        assertThat(count(3).count).isEqualTo(1);
+    }
+
+    @Test
+    void theRemovalOfTheOtherSuspectEndsAStoredDispute() {
+        Set<String> files = dispute().get(0);
+        group.cutOff.add(NodeId.of(2));
+        restart(1, 1);
+        group.pass(20_000);
+        assertThat(status(1).isSuspect(NodeId.of(1))).isTrue();
+
+        group.cutOff.clear();
+        await(group.node(1).changeMembership(MembershipChange.of(new MembershipStep.Remove(NodeId.of(2))), MINUTE));
+        group.pass(1_000);
         assertThat(count(3).count).isEqualTo(130);
+        assertThat(files).doesNotContain("DISPUTED-2");
     }
 
     @Test

@@ -45,6 +45,7 @@ final class ComparisonRounds {
     private final LocalDigests local;
     private final DigestExchange exchange;
     private final Divergence divergence;
+    private final Disputes disputes;
     private final OwnVerdict verdict;
     private final ComparisonTimer afterLoad;
     private final ComparisonTimer routine;
@@ -67,6 +68,7 @@ final class ComparisonRounds {
         this.verdict = new OwnVerdict(parts.marks());
         this.exchange = new DigestExchange(local, verdict);
         this.divergence = new Divergence(self);
+        this.disputes = new Disputes(parts.marks());
         this.afterLoad = new ComparisonTimer(false, parts.budget(), () -> 0);
         this.routine = new ComparisonTimer(true, parts.budget(), () -> costNanos(parts.snapshots()));
         this.budget = parts.budget();
@@ -113,6 +115,10 @@ final class ComparisonRounds {
                 || (published != null && published.suspects().contains(turn.self()));
     }
 
+    String describeDisputes() {
+        return disputes.describe();
+    }
+
     /** See {@link Divergence#isChosenBy}. */
     boolean isChosen(Turn turn, Set<NodeId> receivers) {
         return !verdict.isOutvoted() && divergence.isChosenBy(turn.members(), receivers);
@@ -132,6 +138,11 @@ final class ComparisonRounds {
 
     /** Evaluates the digests, and ends the requests that have their result or are overdue. */
     void judge(Turn turn) {
+        if (members.isNone() && !disputes.stored().isEmpty()) {
+            divergence.resume(
+                    disputes.stored().stream().filter(turn.members()::isMember).toList(),
+                    turn.status().commitIndex());
+        }
         forgetFormer(turn.members());
         if (exchange.hasNewMark()) {
             budget.started(local.latest(), turn.nowNanos() + 5 * turn.electionNanos());
@@ -145,6 +156,9 @@ final class ComparisonRounds {
         if (result != null && (result.decided() || !exchange.isOpen())) {
             divergence.add(result);
             verdict.add(result, exchange, turn);
+        }
+        if (!members.isNone()) {
+            disputes.store(divergence.disputed());
         }
         report(turn);
         if (result != null && (wrong || !exchange.isOpen())) {

@@ -69,6 +69,17 @@ final class Divergence {
         return current;
     }
 
+    /** Returns the members with another state, unless a majority has decided which state is right. */
+    Set<NodeId> disputed() {
+        return current == null || current.decided() ? Set.of() : different;
+    }
+
+    /** Continues the {@link #disputed} differences of an earlier run. */
+    void resume(List<NodeId> members, long index) {
+        different.addAll(members);
+        derive(new StateComparison(index, List.of(self), List.of(), false, List.of()), false);
+    }
+
     /** Adds a result. A member that is missing in it stays a suspect. */
     void add(StateComparison result) {
         if (!result.equal().contains(self)) {

@@ -153,7 +153,7 @@ public final class ReplicaChecks implements Duty {
             if (!local.isProbed() || local.isSupported()) {
                 verdict().receivesSnapshot(received.index());
             }
-        } else if (local.isSupported()) {
+        } else if (local.isSupported() || comparisons.isSuspect(turn)) {
             gate.hold((Effects.ReadChunk) subject);
             parts.inbox.wake();
         } else {

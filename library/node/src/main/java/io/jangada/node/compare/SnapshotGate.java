@@ -55,9 +55,10 @@ final class SnapshotGate {
             LOG.warn(
                     inGroup("node {} sends no snapshot to {}, because its state differs from that of another member."
                             + " Remove the wrong members in one change while a right one leads, or correct the digest"
-                            + " and change digestFormat()"),
+                            + " and change digestFormat(). To trust this state instead, delete {}, and restart"),
                     turn.self(),
-                    List.copyOf(held.keySet()));
+                    List.copyOf(held.keySet()),
+                    comparisons.describeDisputes());
         }
         warned = refuses;
         if (held.isEmpty() || refuses) {
