@@ -203,6 +203,9 @@ public final class CoordinationBuilder extends ProtectedBuilder<CoordinationBuil
      * Sets the time, up to one hour, for which a new group grants nothing, because holders of a lost group can still be
      * valid. Set it on all members. The default is the longest time to live of the connected instances. It is 0 for an
      * only member without a port for clients, or with the default one on a loopback address.
+     *
+     * <p>Unless the wait is 0, a remote client gets no locks if its time to live exceeds this setting, or without the
+     * setting, the time to live of the members.
      */
     public CoordinationBuilder newGroupWait(Duration time) {
         newGroupWait = within("newGroupWait", time, Duration.ZERO, Duration.ofHours(1));

@@ -115,10 +115,6 @@ final class GroupCalls {
         return send(new Pending(() -> link.query(new GroupRequest.GetNewGroupWait(), timeout)));
     }
 
-    CompletableFuture<Long> newGroupWaitMillis(Duration timeout) {
-        return newGroupWait(timeout).thenApply(GroupAnswer::number);
-    }
-
     /** Returns a future that completes when all requests have ended that are in progress at this moment. */
     CompletableFuture<Void> earlierRequests() {
         return CompletableFuture.allOf(sent.stream().map(call -> call.answer).toArray(CompletableFuture<?>[]::new))

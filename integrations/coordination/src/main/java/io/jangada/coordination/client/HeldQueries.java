@@ -62,7 +62,10 @@ public final class HeldQueries extends ForwardingNode<SessionReply<GroupAnswer>>
     /** Answers the bytes of a remote client, inside a read. */
     public byte[] answer(byte[] query) {
         try {
-            return GroupAnswer.CODEC.encode(answer(GroupRequest.decode(query)));
+            GroupRequest request = GroupRequest.decode(query);
+            GroupAnswer answer = answer(request);
+            return GroupAnswer.CODEC.encode(
+                    request instanceof GroupRequest.GetNewGroupWait ? newGroup.withLimit(answer) : answer);
         } catch (IOException e) {
             return GroupAnswer.CODEC.encode(CoordinationState.unreadable(e));
         }

@@ -108,8 +108,8 @@ final class LeaseKeeper {
                                         owner, instance, times.timeToLive().toMillis()),
                                 timeout())
                         .thenApply(GroupAnswer::accepted)
-                        .thenCompose(opened -> calls.newGroupWaitMillis(timeout())),
-                (waitMillis, failure) -> {
+                        .thenCompose(opened -> calls.newGroupWait(timeout())),
+                (answer, failure) -> {
                     if (closed) {
                         return;
                     } else if (failure != null) {
@@ -119,17 +119,32 @@ final class LeaseKeeper {
                     OwnerLease lease = new OwnerLease(owner, loop, sentNanos + times.validNanos());
                     current = lease;
                     renewLater(lease, sentNanos);
-                    if (waitMillis > 0) {
-                        problem = "The group is new or restored. It grants no locks for " + waitMillis + " ms, because"
-                                + " earlier holders can still be valid. Wait. Except after a rollback, you can also"
-                                + " stop them and call endWait()";
+                    if (answer.number() > 0) {
+                        problem = "The group is new or restored. It grants no locks for " + answer.number() + " ms,"
+                                + " because earlier holders can still be valid. Wait. Except after a rollback, you can"
+                                + " also stop them and call endWait()";
                         LOG.info(problem);
+                    }
+                    long waitMillis = waitMillis(answer);
+                    if (waitMillis > 0) {
                         listener.unreachable();
                     }
                     admit(lease, waitMillis);
                     wakeAwaiting();
                     watch(lease);
                 });
+    }
+
+    /** A lease that can outlast the wait of a new group could give two holders, so it waits for other settings. */
+    private long waitMillis(GroupAnswer answer) {
+        Duration limit = NewGroupWait.limitIn(answer).orElse(times.timeToLive());
+        if (times.timeToLive().compareTo(limit) <= 0) {
+            return answer.number();
+        }
+        problem = "Its timeToLive is " + times.timeToLive() + ", but a new group would wait only " + limit + " for its"
+                + " locks. Shorten the timeToLive, or set newGroupWait to that time on all members";
+        warn();
+        return Long.MAX_VALUE;
     }
 
     private void admit(OwnerLease lease, long waitMillis) {
@@ -141,22 +156,26 @@ final class LeaseKeeper {
             // The wait can end earlier on another member, or grow with a longer lease.
             loop.after(
                     Math.min(waitMillis, 250) * 1_000_000,
-                    () -> calls.newGroupWaitMillis(timeout())
-                            .whenComplete((rest, failure) -> admit(lease, failure == null ? rest : Long.MAX_VALUE)));
+                    () -> calls.newGroupWait(timeout())
+                            .whenComplete((rest, failure) ->
+                                    admit(lease, failure == null ? waitMillis(rest) : Long.MAX_VALUE)));
         }
     }
 
     private void failedToOpen(Throwable failure) {
-        String reason = failure instanceof OutcomeUnknownException
+        problem = failure instanceof OutcomeUnknownException
                 ? "The group does not answer. " + ADVICE
                 : String.valueOf(failure.getMessage());
-        problem = reason;
         listener.unreachable();
+        warn();
+        loop.after(ClientTimes.RETRY_NANOS, this::open);
+    }
+
+    private void warn() {
         if (loop.nanoTime() - nextWarningNanos >= 0) {
             nextWarningNanos = loop.nanoTime() + WARNING_PAUSE_NANOS;
-            LOG.warn("The instance {} gets no locks and keeps trying: {}", instance, reason);
+            LOG.warn("The instance {} gets no locks and keeps trying: {}", instance, problem);
         }
-        loop.after(ClientTimes.RETRY_NANOS, this::open);
     }
 
     private void renewLater(OwnerLease lease, long previousNanos) {

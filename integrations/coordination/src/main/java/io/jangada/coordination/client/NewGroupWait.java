@@ -5,6 +5,7 @@ import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,20 @@ public final class NewGroupWait {
         this.configuredMillis = time.toMillis();
         this.millis = configuredMillis;
         this.followsLeases = followsLeases;
+    }
+
+    /**
+     * Adds the configured wait to an answer for a remote client, as a row that earlier releases ignore. The lease of a
+     * member needs no such limit, because it ends with the folder of that member.
+     */
+    GroupAnswer withLimit(GroupAnswer answer) {
+        List<GroupAnswer.Row> limit = List.of(new GroupAnswer.Row("", null, configuredMillis, 0));
+        return configuredMillis == 0 ? answer : new GroupAnswer(answer.status(), answer.number(), null, limit);
+    }
+
+    /** Returns the longest time to live that a new group would wait for, if the answer has a limit. */
+    static Optional<Duration> limitIn(GroupAnswer answer) {
+        return answer.rows().stream().findFirst().map(row -> Duration.ofMillis(row.number()));
     }
 
     /** Returns an owner without an instance, whose time to live extends the wait after a restore in all releases. */

@@ -234,6 +234,28 @@ final class CoordinationSimulationTest {
         assertThat(claim.isValid()).isTrue();
     }
 
+    @Test
+    void aRemoteClientGetsNoLockThatCanOutlastTheWaitOfANewGroup() {
+        VirtualGroup group = new VirtualGroup(1);
+        group.newGroupWait = DEFAULT.timeToLive();
+        start(group);
+        ClientTimes times = new ClientTimes(Duration.ofMinutes(2), Duration.ofSeconds(10), Duration.ZERO);
+        VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time), times, ledger);
+        Claim claim = remote.claim("lock", 1, true).claim();
+        group.network.runFor(150 * SECOND);
+        group.network.isolate(NodeId.of(4));
+        group.lose();
+        assertLockMovesAfterItsLoss(group, claim, start(group).get(0));
+        assertThat(remote.client.figures().problem()).contains("timeToLive is PT2M", "newGroupWait");
+
+        group.lose();
+        group.newGroupWait = times.timeToLive();
+        start(group);
+        group.network.heal(NodeId.of(4));
+        group.network.runFor(180 * SECOND);
+        assertThat(remote.client.figures().problem()).isNull();
+    }
+
     private Claim holdWithLongLease(VirtualGroup group) {
         ClientTimes times = new ClientTimes(Duration.ofMinutes(2), Duration.ofSeconds(10), Duration.ZERO);
         VirtualInstance remote = new VirtualInstance(group, 4, new VirtualProcess(group.time), times, ledger);
