@@ -323,11 +323,7 @@ public final class GroupCommand implements Runnable {
             @Parameters(paramLabel = "FOLDER", description = "Is created if necessary.") Path folder,
             @Mixin AdminOptions options) {
         return options.run(admin -> {
-            List<GroupId> groups = admin.hosts(options::warn).stream()
-                    .flatMap(host -> host.replicas().stream())
-                    .map(HostReport.Replica::group)
-                    .distinct()
-                    .toList();
+            List<GroupId> groups = groupsOf(admin.hosts(options::warn));
             try {
                 PrivateFiles.createFolders(folder);
             } catch (IOException e) {
@@ -340,7 +336,22 @@ public final class GroupCommand implements Runnable {
                 }
             }
             options.print("Saved groups: " + saved + " of " + groups.size(), "saved", saved, "groups", groups.size());
+            // A split deletes a range only after it has created the new group.
+            List<GroupId> created = new ArrayList<>(groupsOf(admin.hosts(options::warn)));
+            created.removeAll(groups);
+            if (!created.isEmpty()) {
+                options.fail("The backup is incomplete: the groups " + created + " were created meanwhile, and can have"
+                        + " taken data from the others. Repeat it with a new folder");
+            }
         });
+    }
+
+    private static List<GroupId> groupsOf(List<HostReport> hosts) {
+        return hosts.stream()
+                .flatMap(host -> host.replicas().stream())
+                .map(HostReport.Replica::group)
+                .distinct()
+                .toList();
     }
 
     @Command(name = "rollback", description = "Saves a running group, and returns it to one of its backups.")
