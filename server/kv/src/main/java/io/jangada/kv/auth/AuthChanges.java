@@ -59,6 +59,19 @@ public final class AuthChanges {
         return changed ? changes.finish(before.isEnabled(), before.settings().tokenKey()) : before;
     }
 
+    /**
+     * Returns the state at the start of an epoch, in which all earlier tokens are invalid. A token can be newer than
+     * the restored state, so the revisions of the state and of all passwords rise above the lost ones.
+     */
+    public static AuthState startEpoch(AuthState before, long start) {
+        AuthChanges changes = new AuthChanges(before);
+        long revision = Math.max(start, changes.revision());
+        changes.users.replaceAll(
+                (name, user) -> new User(name, user.passwordHash(), revision, user.roles(), user.number()));
+        return changes.withSettings(
+                before.isEnabled(), revision, before.settings().tokenKey());
+    }
+
     private AuthState finish(boolean enabled, Bytes tokenKey) {
         return withSettings(enabled, revision(), tokenKey);
     }

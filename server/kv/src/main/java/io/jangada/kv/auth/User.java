@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param passwordHash the hash with the name of its algorithm; empty for a user without a password, who can only
  *     identify with a certificate
- * @param since the revision at which the user got this password; changes if a user is deleted and added again
+ * @param since the revision at which the user got this password, or at which a later epoch started
  * @param roles the names of the roles in order
  * @param number identifies the user as the owner of leases. A user who is deleted and added again gets another one. It
  *     is 0 until the state is {@linkplain AuthState.Settings#upgraded upgraded}

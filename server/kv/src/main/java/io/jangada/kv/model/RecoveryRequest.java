@@ -6,8 +6,8 @@ public sealed interface RecoveryRequest extends KvRequest {
     record Prepare(long leaseSeconds, String members) implements RecoveryRequest {}
 
     /**
-     * Raises the revision, compacts all history, and starts the wait for the holders of lost leases. It is never
-     * proposed: the node reports the epoch, and an archive records it as this command.
+     * Raises the revision, compacts all history, ends all tokens, and starts the wait for the holders of lost leases.
+     * It is never proposed: the node reports the epoch, and an archive records it as this command.
      */
     record StartEpoch(long start) implements RecoveryRequest {}
 

@@ -173,9 +173,7 @@ public final class ApplyBatch implements AutoCloseable {
             return new KvResponse.AlarmChange(meta.revision(), changed);
         }
         if (request instanceof AuthRequest change) {
-            AuthState before = auth;
-            auth = AuthChanges.apply(before, change);
-            AuthTable.write(overlay, before, auth);
+            setAuth(AuthChanges.apply(auth, change));
             return new KvResponse.AuthChange(meta.revision());
         }
         if (request instanceof RecoveryRequest change) {
@@ -246,10 +244,16 @@ public final class ApplyBatch implements AutoCloseable {
                 && liveLease(put.lease()) == null;
     }
 
+    private void setAuth(AuthState after) {
+        AuthTable.write(overlay, auth, after);
+        auth = after;
+    }
+
     private RestoreState restoreAfter(RecoveryRequest request, long index) {
         if (request instanceof RecoveryRequest.StartEpoch epoch) {
             long revision = epoch.start() >= meta.revision() ? epoch.start() : meta.revision() + BLIND_STEP;
             meta = meta.revised(revision, revision);
+            setAuth(AuthChanges.startEpoch(auth, revision));
             long seconds = Math.max(restore.leaseSeconds(), longestLeaseOfLocks());
             return new RestoreState(seconds, restore.members(), index, revision, seconds);
         }

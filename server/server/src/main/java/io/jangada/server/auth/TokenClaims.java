@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the revision of users and roles at which the token was issued
  * @param credential identifies the stored password for which the token was issued; null if the token does not say. The
- *     revision is not enough, because restoring a backup sets the revision of the cluster back
+ *     revision is not enough, because a restore with {@code --keep-revision} can set it back
  */
 record TokenClaims(String user, long revision, @Nullable String credential) {
 
