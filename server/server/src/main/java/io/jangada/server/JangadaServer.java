@@ -24,6 +24,7 @@ import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.cluster.Writes;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.OpenPorts;
 import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerConfig;
@@ -329,7 +330,8 @@ public final class JangadaServer implements AutoCloseable {
                 config.timing(),
                 config.storage().retained(),
                 startArchive(started, clusterView),
-                config.worthCopying());
+                config.worthCopying(),
+                OpenPorts.needUsers(config.given()));
     }
 
     private @Nullable ArchiveThreads startArchive(NodeFactory.Started started, ClusterView view) throws IOException {

@@ -81,7 +81,8 @@ public final class TestMember implements AutoCloseable {
                 Timing.DEFAULT,
                 2,
                 null,
-                Map.of());
+                Map.of(),
+                true);
         backend.rebuild().caughtUp(0);
     }
 

@@ -15,7 +15,6 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.CallAccess;
 import io.jangada.server.cluster.ActiveAlarms;
-import io.jangada.server.config.OpenPorts;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.rpc.IncomingCall;
 import io.netty.channel.Channel;
@@ -68,7 +67,7 @@ final class Gate {
         this.backend = backend;
         this.access = new CallAccess(backend.access());
         this.alarms = backend.alarms();
-        this.needsUsers = OpenPorts.needUsers(backend.settings());
+        this.needsUsers = backend.needsUsers();
     }
 
     /**
@@ -140,7 +139,9 @@ final class Gate {
     }
 
     private @Nullable Status credentials(IncomingCall call, MethodDescriptor<?, ?> method, @Nullable Object request) {
-        if (needsUsers && !backend.access().state().isEnabled() && isFromOtherMachine(call.channel())) {
+        if (needsUsers
+                && !backend.access().state().isEnabled()
+                && (isFromOtherMachine(call.channel()) || call.isForwarded())) {
             return ServerError.NEEDS_USERS.status();
         }
         return access.errorFor(method.getFullMethodName(), String.valueOf(method.getServiceName()));

@@ -24,7 +24,7 @@ public final class ConfigText {
             } else if (setting == Setting.INITIAL_CLUSTER_TOKEN) {
                 lines.add("# " + setting.key() + ": hidden  # " + given.place());
             } else if (setting == Setting.INSECURE && !OpenPorts.existIn(config)) {
-                lines.add("# " + setting.key() + ": not needed  # " + given.place());
+                lines.add("# " + setting.key() + ": not needed without a proxy  # " + given.place());
             } else {
                 lines.add(line(setting.key(), given.value().strip()) + "  # " + given.place());
             }

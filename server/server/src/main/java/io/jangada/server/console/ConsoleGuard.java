@@ -41,9 +41,10 @@ final class ConsoleGuard {
         exchange.addHeader("cross-origin-resource-policy", "same-origin");
         exchange.addHeader("referrer-policy", "same-origin");
         exchange.addHeader("cache-control", "no-store");
-        if (!admits(exchange.channel().remoteAddress())) {
-            return "The console answers only on the server's own machine, because authentication is disabled. Enable"
-                    + " authentication, use an SSH tunnel, or start the server with --console-without-auth.";
+        if (!admits(exchange.isForwarded() ? null : exchange.channel().remoteAddress())) {
+            return "The console answers only on the server's own machine and without a proxy, because authentication"
+                    + " is disabled. Enable authentication, use an SSH tunnel, or start the server with"
+                    + " --console-without-auth.";
         }
         String authority = authorityOf(exchange);
         if (!isOwnHost(authority)) {
@@ -65,7 +66,7 @@ final class ConsoleGuard {
                 + " the header Host unchanged.";
     }
 
-    /** Returns whether a client with this address may use the console. */
+    /** Returns whether a client with this address, which is null if it is unknown, may use the console. */
     boolean admits(@Nullable SocketAddress client) {
         return settings.withoutAuth()
                 || access.state().isEnabled()

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * client has left.
  */
 public abstract class Exchange {
+    private static final List<AsciiString> PROXY_HEADERS = Stream.of(
+                    "forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip")
+            .map(AsciiString::cached)
+            .toList();
+
     /** The objects of the server for a call, for each of its headers, and for each unsent write. */
     private static final long CALL_BYTES = 1_700;
 
@@ -127,6 +134,16 @@ public abstract class Exchange {
 
     /** Returns the first header with this name, or null. */
     public abstract @Nullable String header(CharSequence name);
+
+    /** Returns whether a proxy has marked the request. The address of the connection is then not that of the client. */
+    public final boolean isForwarded() {
+        for (AsciiString name : PROXY_HEADERS) {
+            if (header(name) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     public abstract Channel channel();
 

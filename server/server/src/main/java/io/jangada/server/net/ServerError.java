@@ -42,8 +42,8 @@ public enum ServerError {
                     + " data; free some space, or wait for the backup, and repeat"),
     NEEDS_USERS(
             Status.Code.PERMISSION_DENIED,
-            "etcdserver: nothing protects the data, so this member serves only its own machine. Run 'jangada auth"
-                    + " enable' there, or restart it with trusted-ca-file or insecure"),
+            "etcdserver: nothing protects the data, so this member serves only its own machine, and no proxy. Run"
+                    + " 'jangada auth enable' there, or restart it with trusted-ca-file or insecure"),
     AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),

@@ -38,6 +38,11 @@ public interface IncomingCall {
     /** The connection of the client. */
     Channel channel();
 
+    /** Returns whether a proxy has marked this call, so that the connection is not that of the client. */
+    default boolean isForwarded() {
+        return false;
+    }
+
     /** Returns the memory of this call. Thread-safe. */
     Charge charge();
 

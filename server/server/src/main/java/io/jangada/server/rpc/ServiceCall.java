@@ -253,6 +253,11 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
     }
 
     @Override
+    public final boolean isForwarded() {
+        return exchange.isForwarded();
+    }
+
+    @Override
     public final Charge charge() {
         return exchange.charge();
     }

@@ -124,7 +124,8 @@ public final class TestPort implements AutoCloseable {
                 Timing.DEFAULT,
                 2,
                 null,
-                Map.of());
+                Map.of(),
+                true);
         backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,

@@ -86,7 +86,7 @@ class TlsSettingsTest {
     @CsvSource({"auto-tls=true, true", "auto-tls=true insecure=true, false", CLIENT_FILES + ", false"})
     void tlsNeedsUsersWithoutClientCertificatesAndWithoutTheWaiver(String flags, boolean needsUsers) {
         ServerConfig config = read("listen-client-urls=https://192.0.2.1:1 " + flags);
-        assertThat(OpenPorts.needUsers(config.worthCopying())).isEqualTo(needsUsers);
+        assertThat(OpenPorts.needUsers(config.given())).isEqualTo(needsUsers);
     }
 
     @ParameterizedTest

@@ -96,6 +96,26 @@ class ConsoleAccessTest {
     }
 
     @Test
+    void withoutAuthenticationAForwardedRequestIsNotLocal() throws IOException {
+        String call = "POST /v3/maintenance/status";
+        try (JangadaServer server = JangadaServer.start(config(Map.of()), new IgnoredEvents())) {
+            assertThat(send(server, call, "localhost")).startsWith("HTTP/1.1 200");
+            for (String header : List.of("Forwarded: for=a", "X-Forwarded-For: a", "X-Real-IP: a", "Via: 1.1 a")) {
+                assertThat(send(server, call, "localhost", header)).contains("HTTP/1.1 403", "nothing protects");
+                assertThat(send(server, "GET /console/", "localhost", header))
+                        .contains("HTTP/1.1 403", "--console-without-auth");
+            }
+        }
+        ServerConfig open = config(Map.of(Setting.INSECURE, "true", Setting.CONSOLE_WITHOUT_AUTH, "true"));
+        try (JangadaServer server = JangadaServer.start(open, new IgnoredEvents())) {
+            for (String request : List.of(call, "POST /console/api/state")) {
+                assertThat(send(server, request, "localhost", "X-Forwarded-For: a"))
+                        .startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
+    @Test
     void aSettingTurnsTheConsoleOff() throws IOException {
         try (JangadaServer server =
                 JangadaServer.start(config(Map.of(Setting.CONSOLE, "false")), new IgnoredEvents())) {

@@ -69,8 +69,9 @@ class ServerErrorTest {
                         + " the call");
         table.put(
                 ServerError.NEEDS_USERS,
-                "PERMISSION_DENIED etcdserver: nothing protects the data, so this member serves only its own machine."
-                        + " Run 'jangada auth enable' there, or restart it with trusted-ca-file or insecure");
+                "PERMISSION_DENIED etcdserver: nothing protects the data, so this member serves only its own machine,"
+                        + " and no proxy. Run 'jangada auth enable' there, or restart it with trusted-ca-file or"
+                        + " insecure");
         table.put(
                 ServerError.BEHIND_FULL_DISK,
                 "UNAVAILABLE etcdserver: this member has no disk space for the latest changes. Use another member, or"

@@ -144,7 +144,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 config.timing(),
                 2,
                 null,
-                Map.of());
+                Map.of(),
+                true);
         backend.rebuild().caughtUp(0);
         port = ClientPort.open(
                 backend,

@@ -165,7 +165,8 @@ final class KvMember implements SimProcess {
                 timing,
                 1,
                 null,
-                Map.of());
+                Map.of(),
+                true);
     }
 
     NodeId id() {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param archive null without continuous backups
  * @param settings the given settings of this member, which a new member copies
+ * @param needsUsers whether other machines and proxies are served only while authentication is enabled
  */
 public record Backend(
         RaftNode<KvResponse> node,
@@ -41,7 +42,8 @@ public record Backend(
         Timing timing,
         int keptSnapshots,
         @Nullable ArchiveThreads archive,
-        Map<Setting, Settings.Given> settings)
+        Map<Setting, Settings.Given> settings,
+        boolean needsUsers)
         implements LocalMember {
 
     public LeaderWatch watch() {
