@@ -139,7 +139,7 @@ final class BackupCommand extends CommandGroup {
                     since == null ? Instant.EPOCH : MomentOptions.time("--since", since));
             ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
             return session.run(url, (archive, options, folder) -> {
-                ArchiveTimeline timeline = options.selectNewest(archive, progress);
+                ArchiveTimeline timeline = options.select(archive, RestoreGoal.LATEST, 0, progress);
                 progress.warn(timeline.damage());
                 ArchivePoint before = null;
                 for (ArchiveSpan span : timeline.spans()) {

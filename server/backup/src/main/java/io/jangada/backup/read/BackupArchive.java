@@ -194,12 +194,17 @@ public final class BackupArchive implements AutoCloseable {
     /** Returns the timeline with the newest moment among those that no other one continues. */
     public ArchiveTimeline newest() {
         return Collections.max(
-                ends(timelines), Comparator.comparingLong(each -> endOf(each).timeMillis()));
+                ends(), Comparator.comparingLong(each -> endOf(each).timeMillis()));
+    }
+
+    /** Returns the timelines that no other one continues: the last one of each history. */
+    public List<ArchiveTimeline> ends() {
+        return ends(timelines);
     }
 
     /** Returns whether another timeline continues this one. */
     public boolean isContinued(ArchiveTimeline timeline) {
-        return !ends(timelines).contains(listed(timeline));
+        return !ends().contains(listed(timeline));
     }
 
     private List<ArchiveTimeline> ends(List<ArchiveTimeline> all) {

@@ -58,9 +58,9 @@ public final class ArchiveOptions {
                 : announce(archive, archive.timelineOf(goal, cluster), report);
     }
 
-    /** Returns the named timeline, or else the one with the newest moment. */
-    public ArchiveTimeline selectNewest(BackupArchive archive, ReplayReport report) throws IOException {
-        return timeline != null ? archive.named(timeline) : announce(archive, archive.newest(), report);
+    /** Returns the named timeline, or else the last one of each history. */
+    List<ArchiveTimeline> selectEnds(BackupArchive archive) throws IOException {
+        return timeline != null ? List.of(archive.named(timeline)) : archive.ends();
     }
 
     private static ArchiveTimeline announce(BackupArchive archive, ArchiveTimeline found, ReplayReport report) {

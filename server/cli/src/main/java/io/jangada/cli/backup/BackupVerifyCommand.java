@@ -8,7 +8,6 @@ import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -36,7 +35,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
     @Option(names = "--newest", description = "Start at the newest full backup.")
     private boolean newestOnly;
 
-    @Option(names = "--all", description = "Check all timelines. Default: the one with the newest moment.")
+    @Option(names = "--all", description = "Check all timelines. Default: the last one of each history.")
     private boolean all;
 
     @Mixin
@@ -54,9 +53,8 @@ public final class BackupVerifyCommand implements Callable<Integer> {
                 throw new ConfigException("--all and --timeline exclude each other. Give only one of them.");
             }
             boolean intact = true;
-            for (ArchiveTimeline timeline :
-                    all ? archive.timelines() : List.of(options.selectNewest(archive, progress))) {
-                if (all) {
+            for (ArchiveTimeline timeline : all ? archive.timelines() : options.selectEnds(archive)) {
+                if (all || archive.timelines().size() > 1) {
                     out.println("Timeline " + timeline.name() + ":");
                 }
                 progress.warn(timeline.notes());
