@@ -2,7 +2,10 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.internal.FolderLock;
 import io.jangada.server.config.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,5 +49,27 @@ class ArchiveDefaultsTest {
         assertThat(terminal.run("backup", "history", url, "key")).isOne();
         String choice = terminal.err.toString().replaceAll("(?s).*--timeline with one of: (\\S+).*", "$1");
         terminal.succeeds("backup", "history", url, "key", "--timeline=" + choice);
+    }
+
+    @Test
+    void theNextCommandDeletesOnlyTheFoldersOfKilledCommands() throws Exception {
+        try (TestCluster cluster = start(folder)) {
+            archive(cluster, "secret");
+        }
+        Path temporary = folder.resolve("temporary");
+        lockedStore(temporary.resolve("jangada-backup-1")).close();
+        Files.createDirectory(temporary.resolve("jangada-backup-2"));
+        lockedStore(temporary.resolve("jangada-backup-of-monday")).close();
+        try (var _ = lockedStore(temporary.resolve("jangada-backup-3"))) {
+            terminal.succeeds("backup", "verify", url, "--temp-dir=" + temporary);
+        }
+
+        assertThat(temporary.toFile().list())
+                .containsExactlyInAnyOrder("jangada-backup-2", "jangada-backup-3", "jangada-backup-of-monday");
+    }
+
+    private static FolderLock lockedStore(Path store) throws IOException {
+        Files.writeString(Files.createDirectories(store).resolve("keys"), "secret");
+        return FolderLock.takeWithPid(store.resolve("LOCK"));
     }
 }
