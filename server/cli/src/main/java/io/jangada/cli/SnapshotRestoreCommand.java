@@ -13,6 +13,7 @@ import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.MemoryNeed;
 import io.jangada.server.data.Restoration;
+import io.jangada.server.data.RestoreSource;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
@@ -70,8 +71,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--skip-hash-check",
-            description = "For scripts of etcd; has no effect. A file needs no hash, but a wrong one is rejected.")
-    private boolean unusedSkipHashCheck;
+            description = "Accept a copy of etcd's member/snap/db, which can lack writes. A wrong hash is rejected.")
+    private boolean skipsHashCheck;
 
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
@@ -93,7 +94,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             print(result.restored(), config, progress);
             result.moment().lines().forEach(spec.commandLine().getOut()::println);
         } else {
-            print(Restoration.run(new BackupFile(Path.of(source), progress), config, choices), config, progress);
+            BackupFile file = new BackupFile(Path.of(source), progress);
+            RestoreSource backup = skipsHashCheck ? file::restoreWithoutHash : file;
+            print(Restoration.run(backup, config, choices), config, progress);
         }
         return ExitCode.OK;
     }

@@ -224,15 +224,29 @@ public final class BackupFile implements RestoreSource {
      */
     @Override
     public BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException {
+        boolean hasLog = requireAllWrites();
+        BackupInfo info = restoreAsItIs(scratch, target);
+        if (!hasLog && info.format() == BackupInfo.Format.ETCD_DATABASE) {
+            throw new IOException(inputName() + " may lack writes, because it is a copy of etcd's database without a"
+                    + " hash and without its log. Use a file from 'etcdctl snapshot save', or member/snap/db in etcd's"
+                    + " data folder. To accept the copy, run 'jangada snapshot restore' with --skip-hash-check");
+        }
+        return info;
+    }
+
+    /** Like {@link #restore}, but also accepts a copy of etcd's database, whose completeness cannot be checked. */
+    public BackupInfo restoreWithoutHash(Path scratch, BackupInfo.Target target) throws IOException {
         requireAllWrites();
         return restoreAsItIs(scratch, target);
     }
 
-    private void requireAllWrites() throws IOException {
+    /** Checks the file against etcd's log. Returns false if the file is not in a data folder of etcd. */
+    private boolean requireAllWrites() throws IOException {
         Optional<EtcdFolder> etcd = standardStream ? Optional.empty() : EtcdFolder.of(file);
         if (etcd.isPresent()) {
             etcd.get().requireComplete();
         }
+        return etcd.isPresent();
     }
 
     /** Restores the file without a look at the log of etcd. */

@@ -68,7 +68,8 @@ public record EtcdFolder(Path database, Path log) {
         }
         if (!problem.isEmpty()) {
             throw new IOException(database + problem + ". To keep all writes, start etcd, and use a file from"
-                    + " 'etcdctl snapshot save'. To accept a loss, copy the file to another folder, and use the copy");
+                    + " 'etcdctl snapshot save'. To accept a loss, copy the file to another folder, and use the copy"
+                    + " (to restore it, add --skip-hash-check)");
         }
     }
 

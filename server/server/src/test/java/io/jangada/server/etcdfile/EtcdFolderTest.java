@@ -66,7 +66,7 @@ class EtcdFolderTest {
 
         etcd.entry(8, 6, putIfVersionIs(1)).entry(9, 4, PUT);
         assertThat(problemOf(database)).contains("lacks up to 2 writes", "etcdctl snapshot save", "use the copy");
-        assertThat(problemOf(Files.copy(database, folder.resolve("copy")))).isEmpty();
+        assertThat(problemOf(Files.copy(database, folder.resolve("copy")))).contains("--skip-hash-check");
         assertThat(new BackupFile(database).verify().state().keys()).isOne();
         assertThatThrownBy(() ->
                         new BackupFile(folder.resolve("out")).saveForEtcd(new BackupFile(database), Map.of(), false))
