@@ -16,9 +16,14 @@ find_java() {
   else
     java=$(command -v java) || fail "Cannot find Java. Install Java 25 or newer, or set JAVA_HOME."
   fi
-  home=$(cd -P "$(dirname "$(readlink -f "$java" 2>/dev/null || printf '%s' "$java")")/.." && pwd)
+  home=$(readlink -f "$java" 2>/dev/null) || home=$java
+  home=${home%/*}/..
   # The file 'release' saves a start of Java. It is missing if 'java' only starts the real program, as on macOS.
-  java_release=$(cat "$home/release" 2>/dev/null || "$java" -version 2>&1) || fail "Cannot run $java: $java_release"
+  if [ -r "$home/release" ]; then
+    java_release=$(<"$home/release")
+  else
+    java_release=$("$java" -version 2>&1) || fail "Cannot run $java: $java_release"
+  fi
   [[ $java_release =~ (JAVA_VERSION=|version\ )\"([0-9]+) ]] && java_version=${BASH_REMATCH[2]} || java_version=0
   [ "$java_version" -ge 25 ] ||
     fail "$java is Java $java_version, but Jangada needs 25 or newer. Set JAVA_HOME to such a Java."

@@ -7,6 +7,7 @@ import io.jangada.cli.dev.DevCommand;
 import io.jangada.cli.group.GroupCommand;
 import io.jangada.cli.group.HostCommand;
 import io.jangada.cli.group.ObjectCommand;
+import io.jangada.cli.output.LazyLogging;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.CommandRunner;
 import io.jangada.server.command.ExitCode;
@@ -30,6 +31,9 @@ public final class Main {
     private static final Set<String> KEY_COMMANDS =
             Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role", "backup", "object");
 
+    /** Commands that use the transport of the library, which detects dead connections sooner with epoll. */
+    private static final Set<String> PEER_PORT_COMMANDS = Set.of("group", "host", "object");
+
     private Main() {}
 
     public static void main(String[] args) {
@@ -43,11 +47,29 @@ public final class Main {
         }
         if (args.length > 0 && args[0].equals(PodCommand.NAME)) {
             ServerMain.prepare();
+        } else if (args.length > 0 && commands().containsKey(args[0])) {
+            prepareCommand(args[0]);
+        } else {
+            // An @file can contain any command, including a server.
+            LibraryDefaults.set();
         }
+        CommandRunner.runAndExit(forTerminal(args), args);
+    }
+
+    /** Configures the JVM for a command that runs no server. Call this before any library is used. */
+    static void prepareCommand(String name) {
+        LazyLogging.select();
         LibraryDefaults.set();
-        CommandLine line = configureAtFiles(commandLine(args), args);
-        line.setOut(new StandardOutput(System.out, CommandRunner.terminalCharset(), StandardOutput.isTerminal()));
-        CommandRunner.runAndExit(line, args);
+        if (!PEER_PORT_COMMANDS.contains(name)) {
+            // Otherwise, gRPC unpacks and loads the native transport of Netty.
+            System.getProperties().putIfAbsent("io.netty.transport.noNative", "true");
+        }
+    }
+
+    /** Returns the parser for these arguments, with the standard output of this process. */
+    static CommandLine forTerminal(String... args) {
+        return configureAtFiles(commandLine(args), args)
+                .setOut(new StandardOutput(System.out, CommandRunner.terminalCharset(), StandardOutput.isTerminal()));
     }
 
     /** Runs one command in this JVM and returns its exit code. */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The command that starts a server, with the Java and the jars of this process. */
-final class JavaCommand {
+public final class JavaCommand {
 
     /** Three nodes share one machine, so heaps are small. */
     private static final List<String> MEMORY =
@@ -16,8 +16,8 @@ final class JavaCommand {
 
     private JavaCommand() {}
 
-    static List<String> server() {
-
+    /** Returns the command without settings. The server reports its events, and stops when its input ends. */
+    public static List<String> server() {
         Path java = Path.of(System.getProperty("java.home"), "bin", DurableFiles.WINDOWS ? "java.exe" : "java");
         List<String> command = new ArrayList<>();
         command.add(java.toString());

@@ -82,16 +82,22 @@ final class LauncherTest {
 
     /** Java crashes with an archive that a full disk or an interrupted copy has shortened. */
     @ParameterizedTest
-    @CsvSource({"whole, 5, true", "who, 5, false", "whole, '', false"})
-    void onlyACompleteClassArchiveIsUsed(String content, String size, boolean used) throws IOException {
+    @CsvSource({
+        "server, whole, 5, true",
+        "server, who, 5, false",
+        "server, whole, '', false",
+        "client, whole, 5, true",
+        "client, who, 5, false"
+    })
+    void onlyACompleteClassArchiveIsUsed(String kind, String content, String size, boolean used) {
         String script =
                 SourceTree.root().resolve("deploy/archive/libexec/classes.bash").toString();
         String check = """
-                . "$0"; server_jar=./server.jar java_release=25 chosen=
-                find_archive; printf %s "$1" >"$archive"; [ -z "$2" ] || echo "$2" >"$archive.size"
-                find_archive; echo "${archive_options[0]:-none}"
+                . "$0"; server_jar=./server.jar jar=./cli.jar java_release=25 chosen=
+                find_archive "$3"; printf %s "$1" >"$archive"; [ -z "$2" ] || echo "$2" >"$archive.size"
+                find_archive "$3"; echo "${archive_options[0]:-none}"
                 """;
-        assertThat(run(List.of("bash", "-euc", check, script, content, size)).output())
+        assertThat(run(List.of("bash", "-euc", check, script, content, size, kind)).output())
                 .startsWith(used ? "-XX:AOTCache=" : "none");
     }
 
@@ -101,8 +107,8 @@ final class LauncherTest {
         String check = """
                 . "$0/java.bash"; . "$0/classes.bash"
                 failing() { echo the cause; return 1; }
-                java=failing java_release= chosen= server_jar=./server.jar options=()
-                find_archive; class_archive
+                java=failing java_release= chosen= server_jar=./server.jar jar=./cli.jar options=()
+                find_archive server; class_archive
                 """;
         ChildProcess.Finished finished = run(List.of("bash", "-euc", check, libexec));
         assertThat(finished.exitCode()).isEqualTo(2);
