@@ -2,6 +2,7 @@ package io.jangada.verify.stored;
 
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
+import io.jangada.coordination.SharedCounter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ final class CoordinationProgram implements Program {
         coordination = Coordination.builder()
                 .directory(fixture.data())
                 .node(fixture::alone)
+                .instanceName("writer")
                 .timeToLive(Duration.ofMinutes(10))
                 .requestTimeout(Fixture.LIMIT)
                 .start();
@@ -28,13 +30,19 @@ final class CoordinationProgram implements Program {
     public void writeStart() {
         add("first");
         coordination.counter("first").addAndGet(17);
+        if (fixture.has("restored")) {
+            long _ = coordination.counter("ids").ids(10).getAsLong();
+        }
         coordination.map("map").until(Instant.parse("2200-01-01T00:00:00Z")).put("expiring", "late");
         fixture.snapshot(coordination.node().orElseThrow());
     }
 
     @Override
     public void writeTail() throws InterruptedException {
-        if (fixture.has("killed")) {
+        if (fixture.has("killed") && fixture.has("restored")) {
+            coordination.endWait();
+            coordination.lock("claim after the wait").lock();
+        } else if (fixture.has("killed")) {
             coordination.map("map").owned().put("ephemeral", "owned");
             coordination.lock("claim in snapshot").lock();
             fixture.snapshot(coordination.node().orElseThrow());
@@ -58,6 +66,11 @@ final class CoordinationProgram implements Program {
         for (String counter : List.of("first", "tail")) {
             content.add(
                     "counter " + counter + "=" + coordination.counter(counter).get());
+        }
+        if (fixture.has("restored")) {
+            SharedCounter ids = coordination.counter("ids");
+            content.add("ids start at " + (ids.ids(1).getAsLong() - ids.get()));
+            content.add("waits " + coordination.sinceRestore().isPresent());
         }
         for (ClaimInfo claim : coordination.claims("")) {
             content.add(List.of(claim.resource(), claim.instance(), claim.thread(), claim.permits(), claim.token())

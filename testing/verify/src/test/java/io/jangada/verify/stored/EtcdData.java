@@ -7,6 +7,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.jangada.etcd.admin.AdminGrpc;
+import io.jangada.etcd.admin.EndLeaseWaitRequest;
+import io.jangada.etcd.admin.LogoutRequest;
 import io.jangada.etcd.auth.Permission;
 import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.AlarmMember;
@@ -29,7 +32,9 @@ import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrpc;
+import io.jangada.etcd.rpc.LeaseKeepAliveRequest;
 import io.jangada.etcd.rpc.LeaseLeasesRequest;
+import io.jangada.etcd.rpc.LeaseRevokeRequest;
 import io.jangada.etcd.rpc.LeaseStatus;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
@@ -39,6 +44,12 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.RestoreState;
+import io.jangada.server.data.BackupFile;
+import io.jangada.verify.process.TreeRemoval;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,20 +68,28 @@ final class EtcdData {
         channel = member;
     }
 
-    void writeStart() {
+    void writeStart() throws Exception {
         for (int version = 0; version < 12; version++) {
             kv().put(put("key" + version % 3, "value " + version));
         }
-        kv().compact(CompactionRequest.newBuilder().setRevision(9).build());
+        long last = kv().range(RangeRequest.newBuilder().setKey(bytes("key0")).build())
+                .getHeader()
+                .getRevision();
+        kv().compact(CompactionRequest.newBuilder().setRevision(last - 4).build());
         writePart(1, "root");
         if (fixture.has("users")) {
             auth().authEnable(AuthEnableRequest.getDefaultInstance());
         }
+        writeOwnerAndLongLease(1);
     }
 
-    void writeTail() {
+    void writeTail() throws Exception {
         logIn();
+        if (fixture.has("restored")) {
+            AdminGrpc.newBlockingStub(channel).endLeaseWait(EndLeaseWaitRequest.getDefaultInstance());
+        }
         writePart(2, "reader");
+        writeOwnerAndLongLease(2);
         if (fixture.has("alarm")) {
             alarm(AlarmRequest.AlarmAction.ACTIVATE);
         }
@@ -99,15 +118,64 @@ final class EtcdData {
                             .setKey(bytes("key"))
                             .setRangeEnd(bytes("kez")))
                     .build());
-            auth().userAdd(AuthUserAddRequest.newBuilder()
-                    .setName(user)
-                    .setPassword(user)
-                    .build());
-            auth().userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                    .setUser(user)
-                    .setRole(user)
-                    .build());
+            addUser(user);
         }
+    }
+
+    /** Adds a user with the role of the same name. */
+    private void addUser(String user) {
+        auth().userAdd(AuthUserAddRequest.newBuilder()
+                .setName(user)
+                .setPassword(user)
+                .build());
+        auth().userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                .setUser(user)
+                .setRole(user)
+                .build());
+    }
+
+    private void writeOwnerAndLongLease(int part) throws Exception {
+        logIn();
+        if (fixture.has("owners")) {
+            String owner = "owner" + part;
+            auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(owner).build());
+            auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                    .setName(owner)
+                    .setPerm(Permission.newBuilder().setKey(bytes("key")).setRangeEnd(bytes("kez")))
+                    .build());
+            addUser(owner);
+            awaitPeriodicJobs();
+            LeaseGrpc.newBlockingStub(with(token(owner)))
+                    .leaseGrant(LeaseGrantRequest.newBuilder()
+                            .setID(10L + part)
+                            .setTTL(10_000)
+                            .build());
+            Files.writeString(tokenFile(owner, "valid"), token(owner));
+            String ended = token(owner);
+            AdminGrpc.newBlockingStub(with(ended)).logout(LogoutRequest.getDefaultInstance());
+            Files.writeString(tokenFile(owner, "ended"), ended);
+        }
+        if (fixture.has("renewed")) {
+            leases().leaseGrant(LeaseGrantRequest.newBuilder()
+                    .setID(20)
+                    .setTTL(part * 100_000L)
+                    .build());
+            var renewals = LeaseGrpc.newBlockingV2Stub(channel).leaseKeepAlive();
+            renewals.write(LeaseKeepAliveRequest.newBuilder().setID(20).build());
+            renewals.read();
+            renewals.halfClose();
+            awaitPeriodicJobs();
+            leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(20).build());
+        }
+    }
+
+    /** The leader proposes the upgrade of the users, and records the longest lease, in periodic jobs. */
+    private static void awaitPeriodicJobs() throws InterruptedException {
+        Thread.sleep(3_000);
+    }
+
+    private Path tokenFile(String owner, String kind) {
+        return fixture.folder().resolve(owner + "-" + kind + ".token");
     }
 
     void add(String text) {
@@ -121,7 +189,7 @@ final class EtcdData {
         }
     }
 
-    List<String> content() {
+    List<String> content() throws IOException {
         logIn();
         List<String> lines = new ArrayList<>();
         ClusterGrpc.newBlockingStub(channel)
@@ -130,7 +198,14 @@ final class EtcdData {
                 .forEach(member -> lines.add("member " + member.getName() + " " + member.getPeerURLsList()));
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
         long last = kv().range(all.build()).getHeader().getRevision();
-        for (long revision = 1; revision <= last; revision++) {
+        long first = 1;
+        if (fixture.has("renewed")) {
+            RestoreState state = restoreState();
+            lines.add("longest lease " + state.leaseSeconds());
+            lines.add("epoch " + List.of(state.epochIndex(), state.epochRevision(), state.waitSeconds()));
+            first = Math.max(1, state.epochRevision() - 1);
+        }
+        for (long revision = first; revision <= last; revision++) {
             lines.add("revision " + revision + ": "
                     + keys(all.setRevision(revision).build()));
         }
@@ -152,7 +227,40 @@ final class EtcdData {
         if (fixture.has("users")) {
             addUsersAndRoles(lines);
         }
+        if (fixture.has("owners")) {
+            for (String owner : List.of("owner1", "owner2")) {
+                for (String kind : List.of("valid", "ended")) {
+                    lines.add(owner + " " + kind + ": " + leasesOf(Files.readString(tokenFile(owner, kind))));
+                }
+            }
+        }
         return lines;
+    }
+
+    /** Reads the facts for restores from a backup, because no call returns them. */
+    private RestoreState restoreState() throws IOException {
+        Path scratch = Files.createTempDirectory("jangada-stored");
+        try (KeyValueStore store = KeyValueStore.inMemory()) {
+            backUp(scratch.resolve("backup"));
+            new BackupFile(scratch.resolve("backup")).restore(scratch, (header, content) -> {
+                ByteArrayOutputStream stream = new ByteArrayOutputStream();
+                content.writeTo(stream);
+                store.restore(header.index(), header.term(), new ByteArrayInputStream(stream.toByteArray()));
+            });
+            return store.restoreState();
+        } finally {
+            TreeRemoval.remove(scratch);
+        }
+    }
+
+    /** Returns the leases that the holder of a token can list. They omit those of other owners. */
+    private String leasesOf(String token) {
+        try {
+            var listed = LeaseGrpc.newBlockingStub(with(token)).leaseLeases(LeaseLeasesRequest.getDefaultInstance());
+            return listed.getLeasesList().stream().map(LeaseStatus::getID).toList().toString();
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode().name();
+        }
     }
 
     private String keys(RangeRequest request) {
@@ -196,10 +304,14 @@ final class EtcdData {
 
     private void logIn() {
         if (fixture.has("users")) {
-            Metadata headers = new Metadata();
-            headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token("root"));
-            channel = ClientInterceptors.intercept(anonymous, MetadataUtils.newAttachHeadersInterceptor(headers));
+            channel = with(token("root"));
         }
+    }
+
+    private Channel with(String token) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        return ClientInterceptors.intercept(anonymous, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private String token(String user) {

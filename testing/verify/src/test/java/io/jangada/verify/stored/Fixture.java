@@ -3,6 +3,7 @@ package io.jangada.verify.stored;
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
+import io.jangada.verify.process.TreeRemoval;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -46,11 +47,16 @@ record Fixture(String name, Path folder, String release) {
         return folder.resolve("content.txt");
     }
 
+    boolean isBeingWritten() {
+        return !Files.exists(content());
+    }
+
     Program open() throws IOException {
         return switch (name.substring(0, name.indexOf('-'))) {
             case "server" -> new ServerProgram(this);
             case "node", "list", "host", "rocksdb" -> new GroupProgram(this);
             case "objects" -> new ObjectsProgram(this);
+            case "ledger" -> new LedgerProgram(this);
             case "coordination" -> new CoordinationProgram(this);
             default ->
                 throw new IllegalArgumentException(name + " starts with no program of docs/internals/fixtures.md");
@@ -58,10 +64,18 @@ record Fixture(String name, Path folder, String release) {
     }
 
     void write() throws Exception {
-        if (!has("log")) {
+        if (!has("log") || has("restored")) {
             try (Program first = open()) {
-                first.writeStart();
+                if (!has("log")) {
+                    first.writeStart();
+                }
+                if (has("restored") && !has("archive")) {
+                    first.backUp(backup());
+                }
             }
+        }
+        if (has("restored") && !has("archive")) {
+            TreeRemoval.remove(data());
         }
         try (Program second = open()) {
             if (has("log")) {
@@ -70,6 +84,7 @@ record Fixture(String name, Path folder, String release) {
             second.writeTail();
             Files.write(content(), second.content());
             if (has("backup")) {
+                Files.deleteIfExists(backup());
                 second.backUp(backup());
             } else if (has("killed")) {
                 second.kill();
@@ -79,8 +94,12 @@ record Fixture(String name, Path folder, String release) {
 
     /** Configures the only member of a group, which starts from the backup if there is one. */
     <R> Jangada<R> alone(Jangada<R> node) {
+        return alone(node, backup());
+    }
+
+    <R> Jangada<R> alone(Jangada<R> node, Path backup) {
         node.self(NodeId.of(1), ADDRESS).listen(FREE_PORT).requestTimeout(LIMIT);
-        return Files.exists(backup()) ? node.initialState(backup()) : node;
+        return Files.exists(backup) ? node.initialState(backup) : node;
     }
 
     /** Takes a snapshot, unless the whole state must stay in the log. */

@@ -35,11 +35,15 @@ final class GroupProgram implements Program {
     /** The time of all commands in sessions, so that a stored session never expires. */
     private static final long NOW = 1_000_000;
 
+    private static final List<String> ADDRESSES = List.of("n1:1", "n2:1", "n3:1");
+
     private final Fixture fixture;
+    private final LocalNetwork network = new LocalNetwork();
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Lines> machines = new ArrayList<>();
     private @Nullable RaftHost host;
     private @Nullable RocksStore store;
+    private boolean hasStoredOrder;
 
     private record Replica(RaftNode<?> node, Supplier<List<String>> state) {
         List<String> lines() {
@@ -64,6 +68,9 @@ final class GroupProgram implements Program {
         Lines lines = new Lines(fixture);
         machines.add(lines);
         Jangada<?> node = fixture.alone(Jangada.builder(wrap(lines))).directory(fixture.data());
+        if (fixture.has("secret")) {
+            node.secret(SecretFiles.ofMembers(fixture));
+        }
         if (Files.exists(skipSetting())) {
             node.skipEntries(Files.readString(skipSetting()));
         }
@@ -75,19 +82,24 @@ final class GroupProgram implements Program {
     }
 
     private void startList() throws IOException {
-        LocalNetwork network = new LocalNetwork();
-        List<String> addresses = List.of("n1:1", "n2:1", "n3:1");
-        for (String address : addresses) {
-            Lines lines = new Lines(fixture);
-            Jangada<?> node = Jangada.builder(wrap(lines))
-                    .members(MemberList.of(addresses).self(address))
-                    .network(network)
-                    .directory(fixture.data().resolve(address.substring(0, 2)))
-                    .requestTimeout(Fixture.LIMIT);
-            replicas.add(new Replica(node.start(), lines::content));
-            machines.add(lines);
+        for (String address : ADDRESSES) {
+            startMember(address);
         }
         await(() -> replicas.stream().allMatch(each -> each.node.status().ready()));
+    }
+
+    private void startMember(String address) throws IOException {
+        Lines lines = new Lines(fixture);
+        Jangada<?> node = Jangada.builder(wrap(lines))
+                .members(MemberList.of(ADDRESSES).self(address))
+                .network(network)
+                .directory(fixture.data().resolve(address.substring(0, 2)))
+                .requestTimeout(Fixture.LIMIT);
+        if (Files.exists(fixture.backup())) {
+            node.initialState(fixture.backup());
+        }
+        replicas.add(new Replica(node.start(), lines::content));
+        machines.add(lines);
     }
 
     private void startHost() throws IOException {
@@ -112,7 +124,11 @@ final class GroupProgram implements Program {
             data.put("line " + (100 + data.scan("", 100).size()), new String(command, UTF_8));
             return "result of " + new String(command, UTF_8);
         });
-        Jangada<?> node = fixture.alone(Jangada.builder(wrap(machine)))
+        StateMachine<?> wrapped = wrap(machine);
+        hasStoredOrder = wrapped instanceof LastingSessions lasting
+                && fixture.has("ordered")
+                && lasting.sessions.keepsOrder();
+        Jangada<?> node = fixture.alone(Jangada.builder(wrapped))
                 .directory(fixture.data().resolve("node"));
         replicas.add(new Replica(
                 node.closeStateMachine(true).start(),
@@ -183,17 +199,18 @@ final class GroupProgram implements Program {
         for (int command = 0; fixture.has("sparse") && command < 24; command++) {
             add("large " + command + " ".repeat(200_000));
         }
-        if (fixture.has("skip")) {
-            first.node
-                    .propose("poison".getBytes(UTF_8))
-                    .handle((result, error) -> "")
-                    .join();
-            String failure = first.node
-                    .readBarrier()
-                    .handle((index, error) -> "" + error)
-                    .join();
+        if (fixture.has("ordered")) {
+            overtake(first);
+        }
+        if (fixture.has("unwrapped")) {
             replicas.remove(0).node.close();
-            Files.writeString(skipSetting(), failure.replaceAll("(?s).*skipEntries=([\\w-]+).*", "$1"));
+            Files.createFile(fixture.data().resolve("NO_SESSIONS"));
+            startNode();
+            byte[] ofSession = SessionCommand.of(1, 1, 0, NOW, "unwrapped".getBytes(UTF_8));
+            replicas.get(0).node.propose(ofSession).join();
+        }
+        if (fixture.has("skip")) {
+            failAtCommand();
             startNode();
         }
         if (fixture.has("outvoted")) {
@@ -203,11 +220,48 @@ final class GroupProgram implements Program {
             await(() -> Files.exists(fixture.data().resolve("n3/OUTVOTED")));
             wrong.node.close();
         }
+        if (fixture.has("damaged")) {
+            damageLog();
+        }
         if (host != null) {
             replicas.remove(1).node.close();
             host.remove(new GroupId(8));
         }
         add("last");
+    }
+
+    /** Lets the node fail at a command, closes it, and saves the setting that skips this command. */
+    private void failAtCommand() throws IOException {
+        try (RaftNode<?> node = replicas.remove(0).node) {
+            node.propose("poison".getBytes(UTF_8)).handle((result, error) -> "").join();
+            String failure =
+                    node.readBarrier().handle((index, error) -> "" + error).join();
+            Files.writeString(skipSetting(), failure.replaceAll("(?s).*skipEntries=([\\w-]+).*", "$1"));
+        }
+    }
+
+    /** Logs a command without its predecessor. A replay executes it if the sessions do not keep the order. */
+    private static void overtake(Replica group) {
+        Object opened = group.node.propose(SessionCommand.open(NOW)).join();
+        long session = ((SessionReply.Opened<?>) opened).sessionId();
+        long first = SessionCommand.FIRST_ORDERED_SEQUENCE;
+        byte[] second = SessionCommand.of(session, first + 1, first - 1, NOW, "overtaking".getBytes(UTF_8));
+        Object reply = group.node.propose(second).join();
+        if (!(reply instanceof SessionReply.Refused<?>)) {
+            throw new IllegalStateException("The sessions do not keep the order: " + reply);
+        }
+    }
+
+    /** Deletes the log of the third member, which then renames its files and joins as a new member. */
+    private void damageLog() throws IOException {
+        replicas.remove(2).node.close();
+        try (Stream<Path> files = Files.list(fixture.data().resolve("n3"))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
+                Files.delete(file);
+            }
+        }
+        startMember(ADDRESSES.get(2));
+        await(() -> replicas.get(2).node.status().ready());
     }
 
     private List<Replica> groups() {
@@ -232,7 +286,7 @@ final class GroupProgram implements Program {
     }
 
     @Override
-    public List<String> content() {
+    public List<String> content() throws IOException {
         List<String> content = new ArrayList<>();
         for (int group = 0; group < groups().size(); group++) {
             Replica replica = replicas.get(group);
@@ -246,6 +300,12 @@ final class GroupProgram implements Program {
         }
         if (host == null && replicas.stream().map(Replica::lines).distinct().count() > 1) {
             content.add("The members differ");
+        }
+        if (store != null && fixture.has("ordered")) {
+            content.add("stored order " + hasStoredOrder);
+        }
+        if (fixture.has("secret")) {
+            content.addAll(SecretFiles.content(fixture));
         }
         return content;
     }
@@ -268,6 +328,9 @@ final class GroupProgram implements Program {
                 node.restoreSnapshot(new ByteArrayInputStream(bytes), Fixture.LIMIT);
             }
         } else {
+            if (fixture.has("failed")) {
+                failAtCommand();
+            }
             Fixture.killThisProcess();
         }
     }

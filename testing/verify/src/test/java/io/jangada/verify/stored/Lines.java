@@ -55,6 +55,13 @@ final class Lines implements StateMachine<String> {
         }
     }
 
+    @Override
+    public void epochStarted(long index, long term, long start) {
+        if (fixture.has("jump")) {
+            lines.add("epoch " + start);
+        }
+    }
+
     /** Returns the lines, and the times and commands of the waiting timers. */
     List<String> content() {
         List<String> content = new ArrayList<>(lines);
@@ -80,6 +87,9 @@ final class Lines implements StateMachine<String> {
         if (fixture.has("log")) {
             return Optional.empty();
         }
+        if (fixture.has("jump") && lines.getLast().startsWith("epoch ") && fixture.isBeingWritten()) {
+            killBeforeTheJump();
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes((String.join(",", lines) + "\n").getBytes(UTF_8));
         out.writeBytes(timers == null ? new byte[0] : timers.toBytes());
@@ -102,6 +112,16 @@ final class Lines implements StateMachine<String> {
             @Override
             public void close() {}
         });
+    }
+
+    /** Ends the writer before it stores the snapshot of its epoch, so that only the log has the start. */
+    private void killBeforeTheJump() {
+        try {
+            Files.writeString(fixture.content(), "group 1\n" + String.join("\n", lines) + "\n");
+            Fixture.killThisProcess();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -66,14 +66,15 @@ final class ServerProgram implements Program {
                 .collect(Collectors.joining(","));
         List<String> flags =
                 new ArrayList<>(List.of("--name=" + name, "--data-dir=" + folder, "--initial-cluster=" + cluster));
+        boolean startsEpoch = fixture.has("restored") && fixture.isBeingWritten();
         if (!Files.exists(folder) && Files.exists(fixture.backup())) {
             List<String> restore = new ArrayList<>(flags);
-            if (fixture.release().isEmpty()) {
+            if (fixture.release().isEmpty() && !startsEpoch) {
                 restore.add("--keep-revision");
             }
             jangada(restore, "snapshot", "restore", fixture.backup().toString());
         } else if (!Files.exists(folder) && Files.exists(archive())) {
-            jangada(withKey(flags), "snapshot", "restore", "file:" + archive(), "--keep-revision");
+            jangada(withKey(flags), "snapshot", "restore", "file:" + archive(), "--keep-revision=" + !startsEpoch);
         } else if (!Files.exists(folder) && !fixture.has("log")) {
             flags.add("--snapshot-count=10");
         }
@@ -88,6 +89,11 @@ final class ServerProgram implements Program {
         }
         if (fixture.has("etcd")) {
             flags.add("--backup-format=etcd");
+        }
+        if (fixture.has("owners")) {
+            // Unlike simple tokens, these stay valid for as long as the fixture is in use.
+            Path secret = Files.writeString(scratch.resolve("jwt"), "the key of the tokens in the fixtures");
+            flags.add("--auth-token=jwt,sign-method=HS256,ttl=876000h,priv-key=" + secret);
         }
         if (fixture.has("wal")) {
             flags.add("--wal-dir=" + fixture.data().resolve("wal"));
@@ -147,18 +153,29 @@ final class ServerProgram implements Program {
     }
 
     @Override
-    public void writeStart() throws InterruptedException {
+    public void writeStart() throws Exception {
         // Releases choose their newest formats in periodic jobs.
         Thread.sleep(3_000);
         data.writeStart();
     }
 
     @Override
-    public void writeTail() throws InterruptedException {
+    public void writeTail() throws Exception {
         data.writeTail();
+        if (fixture.has("pruned")) {
+            pruneFirstTimeline();
+        }
         if (fixture.has("archive") && !fixture.has("killed")) {
             // An idle cluster writes marks.
             Thread.sleep(4_000);
+        }
+    }
+
+    private void pruneFirstTimeline() throws IOException {
+        try (Stream<Path> timelines = Files.list(archive())) {
+            Path first = timelines.sorted().findFirst().orElseThrow().getFileName();
+            List<String> flags = List.of("--timeline=" + first, "--backup-interval=1s", "--yes");
+            jangada(flags, "backup", "prune", "file:" + archive());
         }
     }
 
@@ -168,11 +185,18 @@ final class ServerProgram implements Program {
     }
 
     @Override
-    public List<String> content() {
-        return names.stream()
-                .flatMap(name -> new EtcdData(fixture, channels.channel(names.indexOf(name)))
-                        .content().stream().map(line -> name + " " + line))
-                .toList();
+    public List<String> content() throws IOException {
+        List<String> content = new ArrayList<>();
+        for (String name : names) {
+            new EtcdData(fixture, channels.channel(names.indexOf(name)))
+                    .content()
+                    .forEach(line -> content.add(name + " " + line));
+        }
+        if (fixture.has("pruned")) {
+            // This command fails if a timeline is missing without a record.
+            jangada(List.of(), "backup", "list", "file:" + archive());
+        }
+        return content;
     }
 
     @Override
