@@ -30,7 +30,7 @@ import java.util.List;
  * </pre>
  *
  * A snapshot can also follow {@code PROBE}, and {@code REPLICATE} follows {@code SNAPSHOT} once the follower's log
- * reaches the leader's.
+ * reaches the leader's. After a leadership transfer, the first state is {@code REPLICATE}.
  */
 final class Peer {
 
@@ -49,6 +49,9 @@ final class Peer {
     private long matchIndex;
 
     private long commitSent;
+
+    /** The entry up to which the logs are only assumed to be equal; 0 after any probe. */
+    private long assumedIndex;
     /** True if a probe is not answered yet. */
     private boolean probing;
     /** True if a probe is repeated only after the follower has answered a heartbeat. */
@@ -146,6 +149,7 @@ final class Peer {
 
     void probeFrom(long index) {
         state = State.PROBE;
+        assumedIndex = 0;
         snapshot.stop();
         probing = false;
         lossCheck.cancel();
@@ -155,7 +159,13 @@ final class Peer {
 
     /** Probes again, because all unanswered messages count as lost. */
     void restart() {
-        probeFrom(state == State.REPLICATE ? matchIndex + 1 : nextIndex);
+        probeFrom(state == State.REPLICATE ? Math.max(matchIndex, assumedIndex) + 1 : nextIndex);
+    }
+
+    /** Skips the first probe. That raises no match index, and a follower with another log rejects the entries. */
+    void assumeEqualLog() {
+        assumedIndex = nextIndex - 1;
+        replicate();
     }
 
     void startSnapshot() {

@@ -52,6 +52,13 @@ public final class Replicator {
         source.setConfig(config);
     }
 
+    /** Sends the first entries of the term without waiting for a probe. Call this before the first append. */
+    public void assumeEqualLogs() {
+        for (Peer peer : peers) {
+            peer.assumeEqualLog();
+        }
+    }
+
     private void addPeers(Membership membership) {
         for (NodeId node : membership.members()) {
             if (!node.equals(self) && find(node) == null) {

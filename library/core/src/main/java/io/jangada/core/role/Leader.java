@@ -46,7 +46,7 @@ final class Leader extends ActiveRole {
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
 
-    Leader(Context context, Transitions transitions, boolean stays, boolean afterFailedTransfer) {
+    Leader(Context context, Transitions transitions, boolean onRequest, boolean stays, boolean afterFailedTransfer) {
         super(context, transitions);
         this.intervalNanos = context.config.timing().heartbeatIntervalNanos();
         this.replicator = new Replicator(context.config, context.log, context.term(), context.membership());
@@ -59,6 +59,10 @@ final class Leader extends ActiveRole {
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
         this.idle = new IdleCheck(context, replicator, rounds, changes, witnesses);
+        if (onRequest) {
+            // The previous leader has sent the same entries to all members, and commands are waiting.
+            replicator.assumeEqualLogs();
+        }
     }
 
     @Override

@@ -94,7 +94,7 @@ final class Transitions {
         boolean succeedsItself = context.log.lastTerm() == ledTerm;
         boolean stays = onRequest || succeedsItself;
         ledTerm = context.term();
-        become(new Leader(context, this, stays, succeedsItself && requestedElection));
+        become(new Leader(context, this, onRequest, stays, succeedsItself && requestedElection));
     }
 
     /** Continues after the snapshot of an epoch. Its term ends any leadership, so the last leader stands at once. */
