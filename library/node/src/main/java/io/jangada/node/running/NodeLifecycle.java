@@ -1,6 +1,7 @@
 package io.jangada.node.running;
 
 import io.jangada.api.internal.GroupScope;
+import io.jangada.core.protocol.Rehearsal;
 import io.jangada.node.Worker;
 import io.jangada.node.observe.LogProviderCheck;
 import io.jangada.node.request.RequestErrors;
@@ -14,12 +15,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the threads of a node, and fails the requests that arrive too late. Thread-safe. */
 public final class NodeLifecycle<R> {
+    /** Loaded classes serve all nodes, so only the first one starts a {@link Rehearsal}. */
+    private static final AtomicBoolean REHEARSED = new AtomicBoolean();
+
 
     private final NodeParts<R> parts;
     /** Runs the loop, unless a pool does. */
@@ -116,6 +121,9 @@ public final class NodeLifecycle<R> {
         }
         runners = created;
         created.values().forEach(WorkerRunner::start);
+        if (!REHEARSED.getAndSet(true)) {
+            Thread.ofPlatform().name("raft-rehearsal").daemon().start(Rehearsal::run);
+        }
     }
 
     /** Returns whether the node has been started and is not closed. */
