@@ -320,13 +320,22 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         }
     }
 
-    /** Lets the sessions repeat their commands as soon as another leader can take them. */
+    /**
+     * Lets the sessions repeat their commands as soon as another leader can run them, which is after its first commit.
+     * Until then, a previous leader that is alive declines its attempts, so that they need no announcement.
+     */
     private void statusChanged(NodeStatus status) {
         HandedQueue current = queue;
         if (current != null && current.term < status.raft().term()) {
             current.close();
         }
-        fail(attempt -> isOrphan(attempt, status), "Its leader has stopped");
+        List<Attempt> orphans = select(attempt -> isOrphan(attempt, status));
+        Runnable repeat = () -> fail(orphans, "Its leader has stopped");
+        if (orphans.isEmpty() || !serves(status)) {
+            repeat.run();
+        } else {
+            node.readBarrier().whenCompleteAsync((_, _) -> repeat.run(), surroundings.threads());
+        }
     }
 
     private static boolean isOrphan(Attempt attempt, NodeStatus status) {
@@ -362,7 +371,11 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     }
 
     private void fail(Predicate<Attempt> condition, String reason) {
-        select(condition).stream().filter(this::remove).toList().forEach(attempt -> failUnknown(attempt, reason));
+        fail(select(condition), reason);
+    }
+
+    private void fail(List<Attempt> selected, String reason) {
+        selected.stream().filter(this::remove).toList().forEach(attempt -> failUnknown(attempt, reason));
     }
 
     /** Fails the open calls, after the node has been closed. */

@@ -21,7 +21,7 @@ public final class HandedQueue {
     private final Map<HandedRequest.Origin, Long> lastTickets = new HashMap<>();
     private Deque<HandedRequest> waiting = new ArrayDeque<>();
     private long bytes;
-    private boolean isClosed;
+    private volatile boolean isClosed;
     private volatile Runnable wake = () -> {};
 
     /** @param replies sends a message to the origin of a request. It must not run the code of a session */
@@ -91,6 +91,11 @@ public final class HandedQueue {
 
     /** Reports that an attempt will never take effect, or that the leader does not have the subject of a query. */
     void decline(HandedRequest request) {
-        replies.accept(request.as(request.kind == Kind.QUERY ? Kind.LOST : Kind.DECLINED));
+        if (request.kind != Kind.QUERY) {
+            replies.accept(request.as(Kind.DECLINED));
+        } else if (!isClosed) {
+            // After the close, this reply could overtake the one that declines the subject.
+            replies.accept(request.as(Kind.LOST));
+        }
     }
 }

@@ -63,6 +63,26 @@ final class HandedWorkTest {
         assertThat(replies).map(reply -> reply.kind).containsExactly(HandedRequest.Kind.LOST);
     }
 
+    /** The caller would repeat a lost command as one that may have run, and the next leader would announce it. */
+    @Test
+    void aClosedQueueDoesNotReportACommandAsLostBeforeTheRunnerDeclinesIt() {
+        List<HandedRequest> replies = new ArrayList<>();
+        HandedQueue queue = new HandedQueue(1, 1 << 20, replies::add);
+        OutcomeMachine machine = new OutcomeMachine();
+        machine.apply(1, 1, SessionCommand.open(1));
+        HandedWork handed = new HandedWork(queue, machine, () -> 0);
+        var name = new HandedRequest.Name(1, 1);
+        var command = new HandedRequest(HandedRequest.Kind.FIRST, TICKET, name, 0, new byte[2], 0);
+        queue.add(command);
+        assertThat(handed.next(ObjectVersion.EMPTY, null)).isSameAs(command);
+        queue.add(command.as(HandedRequest.Kind.QUERY));
+
+        queue.close();
+        handed.declineAll(false);
+
+        assertThat(replies).map(reply -> reply.kind).containsExactly(HandedRequest.Kind.DECLINED);
+    }
+
     @Test
     void groupsOfFastCommandsDouble() {
         assertThat(groups(1_000, 1)).containsExactly(1, 2, 4, 8, 16, 32);

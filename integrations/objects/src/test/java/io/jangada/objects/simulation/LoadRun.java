@@ -61,7 +61,8 @@ final class LoadRun {
         CALL_ENDS_JVM,
         TIMER_ENDS_JVM,
         FULL_HEAP,
-        FULL_STATE
+        FULL_STATE,
+        MANY_TRANSFERS
     }
 
     static final class Store {
@@ -136,6 +137,8 @@ final class LoadRun {
             threads.runUntil(() -> false, 2 * SECOND);
             if (disturbance == Disturbance.FULL_STATE) {
                 fill();
+            } else if (disturbance == Disturbance.MANY_TRANSFERS) {
+                transferRepeatedly();
             } else {
                 crowd();
             }
@@ -191,6 +194,28 @@ final class LoadRun {
         if (jvmEndNanos.size() == 3) {
             assertThat(jvmEndNanos.get(2) - jvmEndNanos.get(1)).isGreaterThan(10 * SECOND);
         }
+    }
+
+    /** A leader cannot decline the call that it runs. So each transfer but the last can cause one rejection. */
+    private void transferRepeatedly() {
+        int transfers = 4;
+        int calls = 150;
+        callNanos = 30 * MILLI;
+        members.forEach(each -> retry(() -> each.replica.execute(new Plan(0))));
+        long delayNanos = 0;
+        for (int i = 0; i < transfers; i++) {
+            delayNanos += random.between(500, 900) * MILLI;
+            time.after(delayNanos, () -> leader().process.run(leader()::transfer));
+        }
+
+        Set<Integer> rejected = call(calls, 2 * callNanos * calls + transfers * DELAY_NANOS);
+
+        assertThat(rejected).as("the rejected calls").hasSizeLessThan(transfers);
+        Map<Integer, Integer> effects =
+                retry(() -> leader().replica.read(ReadLevel.LINEARIZABLE, store -> new TreeMap<>(store.effects)));
+        assertThat(effects).hasSize(calls - rejected.size());
+        assertThat(effects.keySet()).noneMatch(rejected::contains);
+        assertThat(effects.values()).containsOnly(1);
     }
 
     /** Stops all members, so that the next leader finds the suspect timers due together. */
@@ -318,11 +343,13 @@ final class LoadRun {
                     Limits.DEFAULT,
                     SnapshotLimits.DEFAULT.withTrailingEntries(2),
                     Options.DEFAULT));
+            // A call whose attempt has timed out is announced, whatever its leader does later.
+            Duration attemptTimeout = Duration.ofSeconds(disturbance == Disturbance.MANY_TRANSFERS ? 10 : 1);
             replica = new SimulatedReplica<>(
                     Replicated.transactional(Store::new)
                             .commands(Job.class, Plan.class, Save.class)
                             .onEvent(String.class, (event, text) -> deliver(event))
-                            .options(options -> options.withAttemptTimeout(Duration.ofSeconds(1)))
+                            .options(options -> options.withAttemptTimeout(attemptTimeout))
                             .maxStateBytes(STATE_BYTES),
                     machine -> disk.start(process, config, machine),
                     new Surroundings(process, task -> process.after(MILLI / 10, task), Host::new));
@@ -337,6 +364,10 @@ final class LoadRun {
 
         boolean leads() {
             return process.isAlive() && replica.node().status().raft().leads();
+        }
+
+        void transfer() {
+            replica.node().transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
         }
 
         Member restart() {
@@ -370,7 +401,7 @@ final class LoadRun {
                         time.after(6 * SECOND, LoadRun.this::stopAll);
                     }
                 } else if (disturbance == Disturbance.TRANSFER && job == victim && isFirstRun) {
-                    replica.node().transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
+                    transfer();
                 }
                 long nanos = job < 0 ? timerNanos : callNanos;
                 if (endsJvm || nanos > 0) {
