@@ -32,16 +32,16 @@ final class PlantedCommitBugsTest {
                 "outcome/HandedQueue",
                 "number <= lastTickets.getOrDefault(request.ticket.origin(), 0L)",
                 "false",
-                21,
+                75,
                 NO_EFFECT),
         AN_UNKNOWN_OUTCOME_IS_DECLINED(
                 "outcome/TransactionRunner",
                 "reply != null || (why instanceof RaftException known && known.hadNoEffect())",
                 "true",
-                14,
+                38,
                 NO_EFFECT),
         NO_CHECK_OF_THE_PREDECESSOR(
-                "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 8, WRONG_STATE),
+                "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 14, WRONG_STATE),
         NO_ANNOUNCEMENT("outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 7, THIRD_JVM),
         AN_ANNOUNCEMENT_NEED_NOT_COMMIT(
                 "outcome/HandedWork", "return Clearance.WAIT;", "return Clearance.RUN;", 5, THIRD_JVM),
@@ -63,12 +63,12 @@ final class PlantedCommitBugsTest {
                             .filter(CommandRoute.class::isInstance)
                             .forEach(route -> route.applied(alone.build(head.id(), head))));
                 }
-                """, 3, NOT_LINEARIZABLE),
+                """, 6, NOT_LINEARIZABLE),
         THE_LOG_EXECUTES_ORDERED_COMMANDS(
                 "outcome/OutcomeMachine",
                 "return isCommand(request, 0);",
                 "return false;",
-                34,
+                38,
                 SECOND_RUN + "|" + THIRD_JVM),
         A_CALLER_JOINS_A_STARTED_READ(
                 "outcome/SharedReads",
@@ -79,22 +79,22 @@ final class PlantedCommitBugsTest {
                 """,
                 2,
                 NOT_LINEARIZABLE),
-        AN_INDEX_KEEPS_A_REMOVED_ROW("index/IndexView", "rows.removed.forEach(this::changed);", "", 13, "an index"),
+        AN_INDEX_KEEPS_A_REMOVED_ROW("index/IndexView", "rows.removed.forEach(this::changed);", "", 15, "an index"),
         AN_INDEX_MISSES_A_CHANGE_IN_PLACE(
                 "index/IndexView", "!Objects.equals(value, each.getValue().value)", "false", 1, "an index"),
         AN_OLD_REPLY_DECLINES_THE_NEXT_ATTEMPT(
                 "outcome/CommandRoute",
                 "|| attempt.handed.ticket.number() != message.ticket.number()",
                 "",
-                461,
+                641,
                 NO_EFFECT),
         DISCARDED_COMMANDS_COUNT_AS_RUN(
-                "outcome/HandedWork", "ahead.clear();", "", 246, "the journal has each result|after a later call"),
+                "outcome/HandedWork", "ahead.clear();", "", 481, "the journal has each result|after a later call"),
         A_COMMAND_OVERTAKES_A_LOST_ONE(
                 "outcome/HandedWork",
                 "first.acknowledged, latest)",
                 "first.acknowledged, first.name.sequence() - 1)",
-                8,
+                12,
                 "after a later call");
 
         private final String file;
