@@ -22,9 +22,6 @@
 
     <curator.version>5.9.0</curator.version>
     <jraft.version>1.4.1</jraft.version>
-    <kryo.version>5.7.1</kryo.version>
-    <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.0</ratis.version>
     <zookeeper.version>3.10.0</zookeeper.version>
 
     <!-- The versions that SOFAJRaft uses. The parent would otherwise replace them by those of Jangada. -->
@@ -68,51 +65,6 @@
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft</artifactId>
-      <version>${microraft.version}</version>
-      <exclusions>
-        <exclusion>
-          <!-- A plugin of its build. -->
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft-store-sqlite</artifactId>
-      <version>${microraft.version}</version>
-      <exclusions>
-        <exclusion>
-          <!-- A plugin of its build. -->
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.esotericsoftware</groupId>
-      <artifactId>kryo</artifactId>
-      <version>${kryo.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>

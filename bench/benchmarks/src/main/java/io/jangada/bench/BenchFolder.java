@@ -16,15 +16,8 @@ import java.util.Objects;
 
 /** Creates and deletes the temporary folder of a benchmark, on the disk to measure. */
 public final class BenchFolder {
-    /** The system property with the parent folder. */
-    static final String PROPERTY = "jangada.bench.folder";
 
     private BenchFolder() {}
-
-    /** Creates the folder in the one that the property names. */
-    static Path begin() {
-        return begin(Path.of(System.getProperty(PROPERTY, "target")));
-    }
 
     public static Path begin(Path parent) {
         try {

@@ -6,11 +6,11 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 
 /** Decodes and checks the answers of a server. A wrong answer causes an {@link IllegalStateException}. */
-final class Answers {
+public final class Answers {
     private Answers() {}
 
     /** Decodes a message without copying its keys and values. Do not modify the array after this call. */
-    static <T> T decode(Parser<T> parser, byte[] message) {
+    public static <T> T decode(Parser<T> parser, byte[] message) {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(message).newCodedInput();
         in.enableAliasing(true);
         try {
@@ -20,13 +20,13 @@ final class Answers {
         }
     }
 
-    static void require(boolean condition, String problem) {
+    public static void require(boolean condition, String problem) {
         if (!condition) {
             throw new IllegalStateException("wrong answer: " + problem);
         }
     }
 
-    static void requireEqual(String name, long actual, long expected) {
+    public static void requireEqual(String name, long actual, long expected) {
         if (actual != expected) {
             throw new IllegalStateException("wrong answer: " + name + " is " + actual + " instead of " + expected);
         }

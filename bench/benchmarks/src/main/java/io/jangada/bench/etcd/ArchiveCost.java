@@ -1,71 +1,46 @@
 package io.jangada.bench.etcd;
 
 import io.jangada.bench.BenchFolder;
-import io.jangada.bench.measure.Processes;
-import io.jangada.bench.report.Table;
-import io.jangada.cli.load.Latencies;
+import io.jangada.bench.run.Contender;
+import io.jangada.bench.run.Figures;
+import io.jangada.bench.run.Settings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Measures updates without and with continuous backups to a folder, and the replay of these updates. */
-public record ArchiveCost(ServerProgram server, LargeStore.Size size, Duration warmUp) {
-    /** Starts two clusters in turn, measures them and stops them. */
-    public Table run(Path parent) throws IOException, InterruptedException {
-        return new Table(
-                "Continuous backup",
-                "The load 'update' on " + size.keys() + " keys with values of " + size.valueBytes()
-                        + " bytes. The replay"
-                        + " is 'jangada backup history' of all writes, including the start of Java.",
-                List.of("archive", "updates per second", "resident MiB", "seconds of writes", "seconds of replay"),
-                List.of(measure(parent, false), measure(parent, true)));
-    }
+public final class ArchiveCost {
+    /** The default of {@code backup-interval}. */
+    private static final Duration BACKUP_INTERVAL = Duration.ofSeconds(10);
 
-    private List<@Nullable Object> measure(Path parent, boolean archived) throws IOException, InterruptedException {
-        Path folder = BenchFolder.begin(parent);
-        String url = "file:" + folder.resolve("archive").toAbsolutePath();
+    private ArchiveCost() {}
+
+    public static void run(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        ServerProgram server = system.server();
         List<String> command = new ArrayList<>(server.command(ServerProgram.QUOTA_BYTES));
-        if (archived) {
-            command.add("--backup-url=" + url);
+        try (EtcdCluster cluster = EtcdCluster.start(command, BenchFolder.begin(settings.folder()))) {
+            update("updates without an archive", cluster, settings, figures);
         }
-        try {
-            List<@Nullable Object> row = new ArrayList<>(List.of(archived ? "on" : "off"));
-            try (EtcdCluster cluster = EtcdCluster.start(command, size.members(), folder)) {
-                row.addAll(write(cluster));
-                // The default of backup-interval.
-                Thread.sleep(archived ? 10_000 : 0);
-            }
-            row.add(archived ? replaySeconds(url, folder) : null);
-            System.err.println("Continuous backup: " + row);
-            return row;
-        } finally {
-            BenchFolder.end(folder);
+        String url = "file:" + settings.folder().resolve("archive").toAbsolutePath();
+        command.add("--backup-url=" + url);
+        try (EtcdCluster cluster = EtcdCluster.start(command, BenchFolder.begin(settings.folder()))) {
+            update("updates with an archive", cluster, settings, figures);
+            Thread.sleep(BACKUP_INTERVAL);
         }
+        long begin = System.nanoTime();
+        String key = KubernetesKeys.key(0).toStringUtf8();
+        server.run(Map.of(), "backup", "history", url, key, "--temp-dir=" + settings.folder());
+        figures.lower("'backup history' of all writes", "s", (System.nanoTime() - begin) / 1e9);
     }
 
-    private List<Object> write(EtcdCluster cluster) throws IOException, InterruptedException {
-        KubernetesKeys keys = new KubernetesKeys(size.keys(), size.valueBytes());
-        int clients = KubernetesLoad.UPDATE.clients;
-        long begin = System.nanoTime();
-        new KubernetesClient(cluster.client(), keys).createKeys();
-        new WatchedUpdates(cluster.client(), keys, clients, warmUp, true).await();
-        Latencies.Summary updates =
-                new WatchedUpdates(cluster.client(), keys, clients, Duration.ofSeconds(size.seconds()), true).await();
-        double seconds = (System.nanoTime() - begin) / 1e9;
-        long resident = 0;
-        for (ProcessHandle member : cluster.processes().handles()) {
-            resident = Math.max(resident, new Processes(List.of(member)).residentMebibytes());
-        }
-        return List.of(updates.perSecond(), resident, seconds);
-    }
-
-    private double replaySeconds(String url, Path folder) throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        server.run(Map.of(), "backup", "history", url, KubernetesKeys.key(0).toStringUtf8(), "--temp-dir=" + folder);
-        return (System.nanoTime() - begin) / 1e9;
+    private static void update(String row, EtcdCluster cluster, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        new KubernetesRun(cluster, settings, KubernetesLoad.UPDATE)
+                .measure(KubernetesLoad.UPDATE, settings.time())
+                .addRate(row, figures);
+        figures.lower(row, "resident MiB", (double) cluster.processes().largestMebibytes());
     }
 }

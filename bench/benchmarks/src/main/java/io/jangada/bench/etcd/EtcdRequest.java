@@ -1,7 +1,6 @@
 package io.jangada.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import io.jangada.bench.measure.Part;
 import io.jangada.etcd.rpc.Compare;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -11,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** The kinds of measured requests. Each uses one existing key. */
 public enum EtcdRequest {
-    PUT("put", Part.PUT) {
+    PUT {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             return server.call(PUT_PATH, put(key, value));
         }
     },
-    LINEARIZABLE_RANGE("linearizable range", Part.RANGE) {
+    LINEARIZABLE_RANGE {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             return server.call(RANGE_PATH, range(key));
         }
     },
-    SERIALIZABLE_RANGE("serializable range", Part.RANGE) {
+    SERIALIZABLE_RANGE {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             RangeRequest request = range(key).toBuilder().setSerializable(true).build();
@@ -31,7 +30,7 @@ public enum EtcdRequest {
         }
     },
     /** Reads and writes a key if it exists, like an update of a counter or a lock. */
-    TRANSACTION("transaction", Part.TXN) {
+    TRANSACTION {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             TxnRequest request = TxnRequest.newBuilder()
@@ -50,14 +49,6 @@ public enum EtcdRequest {
     static final String PUT_PATH = "/etcdserverpb.KV/Put";
     static final String RANGE_PATH = "/etcdserverpb.KV/Range";
     static final String TXN_PATH = "/etcdserverpb.KV/Txn";
-
-    final String title;
-    public final Part part;
-
-    EtcdRequest(String title, Part part) {
-        this.title = title;
-        this.part = part;
-    }
 
     /** Sends a request. The result completes with the answer. */
     abstract CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value);

@@ -1,27 +1,25 @@
 package io.jangada.bench.etcd;
 
-import io.jangada.bench.measure.Part;
-
 /** The loads that have the requests of a Kubernetes API server, in the order of the report. */
 public enum KubernetesLoad {
-    UPDATE(Part.UPDATE, 128),
-    UPDATE_1(Part.UPDATE_1, 1),
-    GET(Part.GET, 128),
-    GET_1(Part.GET_1, 1),
-    LIST(Part.LIST, 1),
-    PAGE(Part.PAGE, 1),
-    COUNT(Part.COUNT, 1),
-    FIRST_PAGE(Part.FIRST_PAGE, 1),
-    LEASE(Part.LEASE, 32),
-    SMALL_PUT(Part.SMALL_PUT, 1_024);
+    UPDATE("update with a watch, 128 in flight", 128),
+    UPDATE_1("update with a watch, 1 in flight", 1),
+    GET("get, 128 in flight", 128),
+    GET_1("get, 1 in flight", 1),
+    LIST("list of all keys in pages of 500", 1),
+    PAGE("one page of 500", 1),
+    COUNT("count", 1),
+    FIRST_PAGE("first page with limit 1", 1),
+    LEASE("lease renewal, 32 in flight", 32),
+    SMALL_PUT("put of 256 B, 1,024 in flight", 1_024);
 
-    public final Part part;
+    final String title;
 
-    /** The number of requests in progress. */
-    public final int clients;
+    /** The number of requests in flight. */
+    final int clients;
 
-    KubernetesLoad(Part part, int clients) {
-        this.part = part;
+    KubernetesLoad(String title, int clients) {
+        this.title = title;
         this.clients = clients;
     }
 }

@@ -1,8 +1,8 @@
 package io.jangada.bench.etcd;
 
-import io.jangada.bench.BenchFolder;
-import io.jangada.bench.measure.Processes;
-import io.jangada.bench.report.Table;
+import io.jangada.bench.run.Contender;
+import io.jangada.bench.run.Figures;
+import io.jangada.bench.run.Settings;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.cli.load.Latencies;
 import java.io.IOException;
@@ -10,103 +10,80 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** Fills a cluster of Jangada, and measures the tasks of an operator while clients update the keys. */
 public final class LargeStore {
+    private static final int KEYS = 10_000_000;
     private static final double MEBIBYTE = 1 << 20;
+
+    /** A key needs less than 250 bytes in the index of the server, which may use 45 % of the heap. */
+    private static final long HEAP_BYTES_PER_KEY = 3 * 200;
+
+    private static final int MIN_HEAP_MEBIBYTES = 1_024;
 
     private final EtcdCluster cluster;
     private final EtcdClient client;
     private final KubernetesKeys keys;
-    private final List<List<@Nullable Object>> rows = new ArrayList<>();
+    private final Figures figures;
 
-    private LargeStore(EtcdCluster cluster, KubernetesKeys keys) {
+    private LargeStore(EtcdCluster cluster, KubernetesKeys keys, Figures figures) {
         this.cluster = cluster;
         this.client = cluster.client();
         this.keys = keys;
+        this.figures = figures;
     }
-
-    /**
-     * The size of a run.
-     *
-     * @param seconds the duration of the updates alone, and of the pages
-     */
-    public record Size(int members, int keys, int valueBytes, int seconds) {}
 
     private interface Task {
         void run() throws IOException, InterruptedException;
     }
 
-    /** Starts new members, measures them and stops them. */
-    public static Table run(ServerProgram server, Size size, Path parent) throws IOException, InterruptedException {
-        Path folder = BenchFolder.begin(parent);
-        long quota = ServerProgram.QUOTA_BYTES + 4L * size.keys * size.valueBytes;
-        List<String> command = new ArrayList<>(server.command(quota));
+    public static void oneMember(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        run(system, 1, 3_200, settings, figures);
+    }
+
+    public static void threeMembers(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        run(system, 3, 256, settings, figures);
+    }
+
+    private static void run(Contender system, int members, int valueBytes, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        int count = settings.scaled(KEYS);
+        ServerProgram server = system.server().withHeap(Math.max(MIN_HEAP_MEBIBYTES, count * HEAP_BYTES_PER_KEY >> 20));
+        List<String> command = new ArrayList<>(server.command(ServerProgram.QUOTA_BYTES + 4L * count * valueBytes));
         command.add("--backup-format=jangada");
-        try (EtcdCluster cluster = EtcdCluster.start(command, size.members, folder)) {
-            LargeStore store = new LargeStore(cluster, new KubernetesKeys(size.keys, size.valueBytes));
-            store.measure(server, size, folder);
-            return new Table(
-                    "Large store",
-                    "Members: " + size.members + ". Keys: " + size.keys + " with values of " + size.valueBytes
-                            + " bytes. The load 'update' runs during each task, except while the keys are created and"
-                            + " while the only member restarts. Sizes are those of the largest member after the task.",
-                    List.of(
-                            "task",
-                            "seconds",
-                            "updates per second",
-                            "longest update ms",
-                            "new terms",
-                            "resident MiB",
-                            "folder MiB"),
-                    store.rows);
-        } finally {
-            BenchFolder.end(folder);
+        try (EtcdCluster cluster = EtcdCluster.start(command, members, settings.folder())) {
+            new LargeStore(cluster, new KubernetesKeys(count, valueBytes), figures).measure(server, members, settings);
         }
     }
 
-    private void measure(ServerProgram server, Size size, Path folder) throws IOException, InterruptedException {
+    private void measure(ServerProgram server, int members, Settings settings)
+            throws IOException, InterruptedException {
         KubernetesClient requests = new KubernetesClient(client, keys);
-        Duration time = Duration.ofSeconds(size.seconds);
-        measure("create the keys", false, requests::createKeys);
-        measure("updates alone", true, () -> Thread.sleep(time.toMillis()));
-        AtomicLong pages = new AtomicLong();
-        measure(
-                "pages",
-                true,
-                () -> pages.set(ClosedLoop.timed((sender, number) -> requests.changingPage(), 1, time)
-                        .await()
-                        .nanos()
-                        .getTotalCount()));
-        rows.get(rows.size() - 1).set(0, "pages of 500: " + pages.get() / size.seconds + " per second");
+        measure("create " + Figures.count(keys.count()) + " keys", false, requests::createKeys);
+        measure("updates alone", true, () -> Thread.sleep(settings.time()));
+        measure("pages of 500", true, () -> {
+            ClosedLoop pages = ClosedLoop.timed((_, _) -> requests.changingPage(), 1, settings.time());
+            figures.higher("pages of 500", "per second", pages.await().perSecond());
+        });
         long revision = client.status(client.leaderIndex()).getHeader().getRevision();
         measure("compaction", true, () -> compact(revision));
-        measure(
-                "backup",
-                true,
-                () -> server.run(
-                        Map.of(),
-                        "snapshot",
-                        "save",
-                        folder.resolve("backup").toString(),
-                        "--endpoints=" + cluster.clientUrl(client.leaderIndex())));
-        Files.delete(folder.resolve("backup"));
+        Path backup = settings.folder().resolve("backup");
+        measure("backup", true, () -> {
+            String endpoint = "--endpoints=" + cluster.clientUrl(client.leaderIndex());
+            server.run(Map.of(), "snapshot", "save", backup.toString(), endpoint);
+        });
+        Files.delete(backup);
         compact(Long.MAX_VALUE);
-        measure("kill and restart", size.members > 1, () -> cluster.restart(follower(size)));
-        if (size.members > 1) {
+        measure("kill and restart", members > 1, () -> cluster.restart((client.leaderIndex() + 1) % members));
+        if (members > 1) {
             compact(Long.MAX_VALUE);
-            measure("replace a member", true, () -> cluster.replace(follower(size)));
+            measure("replace a member", true, () -> cluster.replace((client.leaderIndex() + 1) % members));
             client.requireEqualMembers();
         }
-    }
-
-    private int follower(Size size) {
-        return (client.leaderIndex() + 1) % size.members;
     }
 
     private void compact(long revision) {
@@ -114,7 +91,8 @@ public final class LargeStore {
         client.compactions().await();
     }
 
-    private void measure(String name, boolean loaded, Task task) throws IOException, InterruptedException {
+    /** Runs a task, during updates if it is {@code loaded}. The sizes are those of the largest member afterwards. */
+    private void measure(String row, boolean loaded, Task task) throws IOException, InterruptedException {
         client.settle();
         long term = client.status(client.leaderIndex()).getRaftTerm();
         WatchedUpdates updates = loaded
@@ -122,23 +100,16 @@ public final class LargeStore {
                 : null;
         long begin = System.nanoTime();
         task.run();
-        List<@Nullable Object> row =
-                new ArrayList<>(Arrays.asList(name, (System.nanoTime() - begin) / 1e9, null, null));
+        figures.lower(row, "s", (System.nanoTime() - begin) / 1e9);
         if (updates != null) {
             updates.stop();
             Latencies.Summary summary = updates.await();
-            row.set(2, summary.perSecond());
-            row.set(3, summary.nanos().getMaxValue() / 1e6);
+            figures.higher(row, "updates per second", summary.perSecond());
+            figures.lower(row, "longest update ms", summary.nanos().getMaxValue() / 1e6);
         }
-        long resident = 0;
-        for (ProcessHandle member : cluster.processes().handles()) {
-            resident = Math.max(resident, new Processes(List.of(member)).residentMebibytes());
-        }
-        row.addAll(List.of(
-                (int) (client.status(client.leaderIndex()).getRaftTerm() - term),
-                resident,
-                cluster.largestFolderBytes() / MEBIBYTE));
-        rows.add(row);
-        System.err.println("Large store: " + row);
+        long newTerms = client.status(client.leaderIndex()).getRaftTerm() - term;
+        figures.lower(row, "new terms", (double) newTerms);
+        figures.lower(row, "resident MiB", (double) cluster.processes().largestMebibytes());
+        figures.lower(row, "folder MiB", cluster.largestFolderBytes() / MEBIBYTE);
     }
 }

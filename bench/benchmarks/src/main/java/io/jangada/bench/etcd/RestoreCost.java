@@ -11,7 +11,9 @@ import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.format.ObjectWriter;
 import io.jangada.backup.format.RecordedHashes;
 import io.jangada.bench.BenchFolder;
-import io.jangada.bench.report.Table;
+import io.jangada.bench.run.Contender;
+import io.jangada.bench.run.Figures;
+import io.jangada.bench.run.Settings;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -32,8 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** Measures the restore of a busy day from an S3 server in this process, which delays each answer. */
 public final class RestoreCost {
@@ -48,23 +48,24 @@ public final class RestoreCost {
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private ArchivePoint end = new ArchivePoint(1, START.toEpochMilli(), 1, 1);
 
-    public RestoreCost(ServerProgram server) {
+    private RestoreCost(ServerProgram server) {
         this.server = server;
     }
 
-    /** Creates the archive, and restores it without and with the delay. Call it once. */
-    public Table run(Path parent) throws IOException, InterruptedException {
-        addFullBackup();
-        addChanges(0);
-        for (int i = 0; i < OBJECTS; i++) {
-            addChanges(PUTS_PER_OBJECT);
+    /** Creates an archive, and restores it without and with the delay. The time includes the start of Java. */
+    public static void run(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        RestoreCost archive = new RestoreCost(system.server());
+        archive.addFullBackup();
+        archive.addChanges(0);
+        int count = settings.scaled(OBJECTS);
+        for (int i = 0; i < count; i++) {
+            archive.addChanges(PUTS_PER_OBJECT);
         }
-        return new Table(
-                "Restore of a day",
-                "'jangada snapshot restore' of " + OBJECTS + " objects, each with " + PUTS_PER_OBJECT + " puts of "
-                        + keys.valueBytes() + " bytes, including the start of Java.",
-                List.of("delay of each request", "requests", "seconds"),
-                List.of(measure(parent, 0), measure(parent, 30)));
+        for (int delayMillis : List.of(0, 30)) {
+            String row = Figures.count(count) + " objects, " + delayMillis + " ms for each request";
+            figures.lower(row, "s", archive.restoreSeconds(settings.folder(), delayMillis));
+        }
     }
 
     private void addFullBackup() throws IOException {
@@ -102,18 +103,14 @@ public final class RestoreCost {
         objects.put(new ArchiveObject(TIMELINE, kind, from, end, 1, 0).path(), bytes.toByteArray());
     }
 
-    private List<@Nullable Object> measure(Path parent, int delayMillis) throws IOException, InterruptedException {
+    private double restoreSeconds(Path parent, int delayMillis) throws IOException, InterruptedException {
         // Otherwise Nagle's algorithm adds 40 ms to each answer.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         Path folder = BenchFolder.begin(parent);
-        AtomicLong requests = new AtomicLong();
         ScheduledExecutorService timer = Executors.newScheduledThreadPool(4);
         HttpServer store = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 128);
         store.setExecutor(request -> timer.schedule(request, delayMillis, TimeUnit.MILLISECONDS));
-        store.createContext("/bucket", exchange -> {
-            requests.incrementAndGet();
-            answer(exchange);
-        });
+        store.createContext("/bucket", this::answer);
         store.start();
         try {
             Map<String, String> variables = Map.of(
@@ -127,11 +124,10 @@ public final class RestoreCost {
             String output =
                     server.run(variables, "snapshot", "restore", "s3://bucket", "--data-dir=" + folder.resolve("data"));
             Answers.require(output.contains("Restored revision " + end.revision()), "the restore is incomplete");
-            return List.of(delayMillis + " ms", requests.get(), (System.nanoTime() - begin) / 1e9);
+            return (System.nanoTime() - begin) / 1e9;
         } finally {
             store.stop(0);
             timer.shutdownNow();
-            BenchFolder.end(folder);
         }
     }
 

@@ -9,17 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /** An {@link EtcdCluster} with default settings, whose clients use one key. */
 public final class ServerMembers implements Members {
-    private final ServerProgram program;
     private final EtcdCluster cluster;
 
     public ServerMembers(ServerProgram program, Path folder, Duration roundTrip) throws IOException {
-        this.program = program;
-        this.cluster = EtcdCluster.start(program.command(ServerProgram.QUOTA_BYTES), COUNT, folder, roundTrip);
-    }
-
-    @Override
-    public String settings() throws IOException, InterruptedException {
-        return program.settings(ServerProgram.QUOTA_BYTES);
+        cluster = EtcdCluster.start(program.command(ServerProgram.QUOTA_BYTES), COUNT, folder, roundTrip);
     }
 
     @Override

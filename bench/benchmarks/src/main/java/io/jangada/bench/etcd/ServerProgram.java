@@ -18,19 +18,17 @@ public record ServerProgram(String title, String program, String javaOptions) {
     public static final String ETCD = "etcd";
 
     /** By default, etcd stops accepting writes at 2 GiB, which a fast machine reaches. */
-    static final long QUOTA_BYTES = 8L << 30;
+    public static final long QUOTA_BYTES = 8L << 30;
 
     private static final String QUOTA_FLAG = "--quota-backend-bytes";
-
-    /** The system property with the path of {@code bin/etcd}, set by the start script. */
-    private static final String JANGADA = "jangada.bench.server";
 
     public static ServerProgram etcd() {
         return new ServerProgram(ETCD, ETCD, "");
     }
 
-    public static ServerProgram jangada(String javaOptions) {
-        return new ServerProgram("jangada server", System.getProperty(JANGADA, "bin/etcd"), javaOptions);
+    /** Returns the same program with this largest heap, if it is Jangada. */
+    ServerProgram withHeap(long mebibytes) {
+        return new ServerProgram(title, program, "-Xmx" + mebibytes + "m");
     }
 
     List<String> command(long quotaBytes) {
@@ -56,15 +54,8 @@ public record ServerProgram(String title, String program, String javaOptions) {
         return output;
     }
 
-    /** Returns the version and the flags for the report. Call this before the program is measured. */
-    String settings(long quotaBytes) throws IOException, InterruptedException {
-        String version = version();
-        String name = program.equals(jangada("").program()) ? "this version" : version;
-        return (name + ", defaults and " + QUOTA_FLAG + " " + quotaBytes + " " + javaOptions).strip();
-    }
-
     /** Returns the first line of {@code --version}. For Jangada, this also builds the server if necessary. */
-    String version() throws IOException, InterruptedException {
+    public String version() throws IOException, InterruptedException {
         Process process;
         try {
             process = new ProcessBuilder(program, "--version")
@@ -72,7 +63,7 @@ public record ServerProgram(String title, String program, String javaOptions) {
                     .start();
         } catch (IOException e) {
             String remedy =
-                    title.equals(ETCD) ? "Install it, or leave it out of --compare." : "Set --server to a bin/etcd.";
+                    title.equals(ETCD) ? "Install it, or leave it out of --compare." : "Set --baseline to a checkout.";
             throw new IOException("Cannot start '" + program + "'. " + remedy, e);
         }
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,15 +1,13 @@
 package io.jangada.bench.etcd;
 
 import io.jangada.bench.measure.Medians;
-import io.jangada.bench.report.Table;
+import io.jangada.bench.run.Figures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A long load of updates with a compaction at fixed times.
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds the duration
  * @param compactionSeconds the time between two compactions
  */
-public record SteadyState(int seconds, int compactionSeconds) {
+record SteadyState(int seconds, int compactionSeconds) {
     private static final int WINDOW_SECONDS = 10;
     private static final double MEBIBYTE = 1 << 20;
 
@@ -31,7 +29,7 @@ public record SteadyState(int seconds, int compactionSeconds) {
     record Sample(double seconds, long updates, long retainedBytes, long storeBytes, long folderBytes) {}
 
     /** Runs the load, and takes a sample each second. */
-    Table run(String system, EtcdCluster cluster, KubernetesKeys keys) throws IOException, InterruptedException {
+    void run(EtcdCluster cluster, KubernetesKeys keys, Figures figures) throws IOException, InterruptedException {
         EtcdClient client = cluster.client();
         client.findLeader();
         Compactions compactions = client.compactions();
@@ -60,42 +58,19 @@ public record SteadyState(int seconds, int compactionSeconds) {
         updates.stop();
         updates.await();
         compactions.await();
-        return table(system, samples, started);
+        add(samples, figures);
     }
 
-    Table table(String system, List<Sample> samples, int compactions) {
+    /** Adds the rates of all periods of ten seconds, and the peak sizes of one member. */
+    void add(List<Sample> samples, Figures figures) {
         List<Double> rates = windowRates(samples);
-        double median = Medians.of(rates, Double::doubleValue);
-        double slowest = Collections.min(rates);
-        double retained = peakMebibytes(samples, Sample::retainedBytes);
+        String row = seconds + " s of updates";
+        figures.higher(row, "median per second", Medians.of(rates, Double::doubleValue));
+        figures.higher(row, "per second in the slowest 10 s", Collections.min(rates));
         double folder = peakMebibytes(samples, Sample::folderBytes);
-        List<@Nullable Object> row = Arrays.asList(
-                system,
-                compactions,
-                median,
-                slowest,
-                median == 0 ? null : slowest / median,
-                retained,
-                peakMebibytes(samples, Sample::storeBytes),
-                folder,
-                folder / retained);
-        return new Table(
-                "Steady state",
-                "The load 'update' runs for " + seconds + " s. Every " + compactionSeconds + " s, a compaction removes"
-                        + " the history that the watch has received. Rates are those of all periods of ten seconds."
-                        + " Sizes are the peaks of one member: the keys and values of all retained versions, the store"
-                        + " as the leader reports it, and the largest data folder with its log and snapshots.",
-                List.of(
-                        "system",
-                        "compactions",
-                        "median per second",
-                        "slowest per second",
-                        "slowest / median",
-                        "retained MiB",
-                        "store MiB",
-                        "folder MiB",
-                        "folder / retained"),
-                List.of(row));
+        figures.lower(row, "store MiB", peakMebibytes(samples, Sample::storeBytes));
+        figures.lower(row, "folder MiB", folder);
+        figures.lower(row, "folder / retained keys and values", folder / peakMebibytes(samples, Sample::retainedBytes));
     }
 
     /** Returns the rate from each sample to the first one that is ten seconds later, or that of a shorter run. */

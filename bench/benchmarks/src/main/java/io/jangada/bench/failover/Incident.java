@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** An event at the leader. Those that restart it come late, because a new process has no compiled code. */
+/** An event at the leader. A member that has stuttered takes no leadership for a minute. */
 enum Incident {
     CALM,
     SLOW_SYNC,
@@ -17,10 +17,6 @@ enum Incident {
     KILL,
     STOP,
     FAR_READ;
-
-    Duration roundTrip() {
-        return Duration.ofMillis(this == FAR_READ ? 60 : 0);
-    }
 
     /** Returns whether this is a lasting condition, which has a latency, and not an interruption. */
     boolean lasts() {
@@ -40,7 +36,7 @@ enum Incident {
         long startNanos;
         long endNanos;
         try {
-            clients.awaitSuccesses(this == FAR_READ ? 1 : warmUpRequests);
+            clients.awaitSuccesses(warmUpRequests);
             if (members.leader() != leader) {
                 System.err.println("The leader has changed before the event, so this repetition starts again.");
                 clients.stop();
@@ -53,11 +49,7 @@ enum Incident {
         } finally {
             clients.stop();
         }
-        if (this == STUTTER) {
-            // A member that has limped takes no leadership for a minute, which would affect the next repetitions.
-            KILL.cause(members, leader, seconds);
-        }
-        if (this == KILL || this == STOP || this == STUTTER) {
+        if (this == KILL || this == STOP) {
             members.restart(leader);
         }
         return Impact.of(clients.calls(), startNanos, endNanos - TimeUnit.SECONDS.toNanos(seconds), endNanos);
@@ -109,7 +101,7 @@ enum Incident {
         }
     }
 
-    /** Returns the name on the command line. */
+    /** Returns the name in the report. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -86,11 +86,6 @@ public final class BenchedGroups implements BenchedNode {
     }
 
     @Override
-    public String settings() {
-        return nodes.get(0).settings();
-    }
-
-    @Override
     public boolean leads() {
         return nodes.stream().anyMatch(BenchedNode::leads);
     }

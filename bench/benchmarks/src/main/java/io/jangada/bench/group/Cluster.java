@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.BenchFolder;
 import io.jangada.bench.measure.DelayProxy;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.Load;
@@ -7,7 +8,7 @@ import io.jangada.bench.measure.Measured;
 import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.measure.NodeProgram;
 import io.jangada.bench.measure.Processes;
-import io.jangada.bench.measure.RuntimeWork;
+import io.jangada.bench.run.Contender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,10 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** The running nodes of a library, with a leader. Not thread-safe. */
 public final class Cluster implements AutoCloseable {
     static final int NODES = 3;
+
+    private static final int HEAP_MEBIBYTES = 1_024;
 
     /** On a busy machine, some libraries need most of a minute to start. */
     private static final int LIMIT_SECONDS = 120;
@@ -28,24 +32,32 @@ public final class Cluster implements AutoCloseable {
 
     private final List<MeasuredProcess> nodes = new ArrayList<>();
     private final DelayProxy proxy;
-    private long commandBytes;
 
     private Cluster(Duration roundTrip) {
         proxy = new DelayProxy(roundTrip);
     }
 
-    /** Starts three nodes with the default heap in subfolders of {@code folder}. */
-    static Cluster start(Library library, Path folder) throws IOException {
-        return start(library.command(Library.DEFAULT_HEAP_MEBIBYTES), NODES, folder);
+    /** Returns the command line of a node for raw commands, with these properties of {@link JangadaNode}. */
+    static List<String> rawNode(Contender system, String... properties) throws IOException {
+        String node = system.isJangada() ? JangadaNode.class.getName() : "io.jangada.bench.others.JRaftNode";
+        return command(system, node, HEAP_MEBIBYTES, properties);
     }
 
-    /** Starts nodes with a {@link Library#command} in subfolders of {@code folder}. */
-    public static Cluster start(List<String> command, int members, Path folder) throws IOException {
-        return start(command, members, folder, Duration.ZERO);
+    /** Returns the command line of a node in which these system properties are true. */
+    static List<String> command(Contender system, String node, int heapMebibytes, String... properties)
+            throws IOException {
+        String[] options = Stream.of(properties).map(name -> "-D" + name + "=true").toArray(String[]::new);
+        return system.java(node, heapMebibytes, options);
+    }
+
+    /** Starts three nodes in a new subfolder of {@code parent}. */
+    public static Cluster start(List<String> command, Path parent) throws IOException {
+        return start(command, NODES, parent, Duration.ZERO);
     }
 
     /** Starts nodes with this round trip between them. */
-    static Cluster start(List<String> command, int members, Path folder, Duration roundTrip) throws IOException {
+    public static Cluster start(List<String> command, int members, Path parent, Duration roundTrip) throws IOException {
+        Path folder = BenchFolder.begin(parent);
         Cluster cluster = new Cluster(roundTrip);
         try {
             List<Integer> ports = FreePorts.take(members);
@@ -78,36 +90,14 @@ public final class Cluster implements AutoCloseable {
         return answers;
     }
 
-    String settings() throws IOException {
-        return nodes.get(0).ask("settings");
-    }
-
     /** Executes a load in the process of the leader. */
     public Load.Result run(Load load) throws IOException {
-        MeasuredProcess leader = leader();
-        Load.Result result = Load.Result.of(leader.ask("load " + load));
-        commandBytes += result.operations() * load.bytes();
-        return result;
+        return Load.Result.of(leader().ask("load " + load));
     }
 
     /** Executes a load and adds its costs. */
     Measured measure(Load load) throws IOException, InterruptedException {
-        return measure(() -> run(load));
-    }
-
-    Measured measure(Processes.Execution load) throws IOException, InterruptedException {
-        RuntimeWork before = runtimeWork();
-        return processes().measure(load).with(runtimeWork().since(before));
-    }
-
-    private RuntimeWork runtimeWork() throws IOException {
-        long allocatedBytes = 0;
-        long compilerMillis = 0;
-        for (MeasuredProcess node : nodes) {
-            allocatedBytes += node.number("allocated");
-            compilerMillis += node.number("compiler");
-        }
-        return new RuntimeWork(allocatedBytes, compilerMillis);
+        return processes().measure(() -> run(load));
     }
 
     /**
@@ -117,13 +107,8 @@ public final class Cluster implements AutoCloseable {
     void warmUp(int seconds) throws IOException {
         List<Integer> clients = List.of(1_024, 1, 256, 64, 1, 8, 1, 64, 1, 1_024, 8, 1);
         for (int second = 0; second < seconds; second++) {
-            run(Load.closed(clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : Load.SMALL, 1));
+            run(Load.closed(clients.get(second % clients.size()), second == 2 ? Load.LARGE : Load.SMALL, 1));
         }
-    }
-
-    /** Returns the size of all commands so far. */
-    long commandBytes() {
-        return commandBytes;
     }
 
     Processes processes() {
@@ -148,16 +133,11 @@ public final class Cluster implements AutoCloseable {
         throw new IOException("the nodes differ: " + String.join("; ", states));
     }
 
+    /** Kills the nodes, because a library may need minutes to close thousands of groups. */
     @Override
-    public void close() throws IOException {
-        try {
-            for (MeasuredProcess node : nodes) {
-                node.close();
-            }
-        } finally {
-            nodes.forEach(MeasuredProcess::kill);
-            proxy.close();
-        }
+    public void close() {
+        nodes.forEach(MeasuredProcess::kill);
+        proxy.close();
     }
 
     List<MeasuredProcess> followers() throws IOException {

@@ -2,14 +2,19 @@ package io.jangada.bench.group;
 
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.MeasuredProcess;
+import io.jangada.bench.run.Contender;
+import io.jangada.bench.run.Figures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Three running hosts, each with the {@link BenchedGroups} of a library. Not thread-safe. */
 final class HostCluster implements AutoCloseable {
+    private static final int HEAP_MEBIBYTES = 2_048;
     private static final long ELECTION_MINUTES = 5;
     private static final long POLL_MILLIS = 100;
     private static final int ATTEMPTS = 10;
@@ -22,10 +27,11 @@ final class HostCluster implements AutoCloseable {
         this.groups = groups;
     }
 
-    /** Starts the hosts in subfolders of {@code folder}. Some groups may have no leader yet. */
-    static HostCluster start(Library library, int groups, int heapMebibytes, Path folder) throws IOException {
-        return new HostCluster(
-                Cluster.start(library.hostCommand(heapMebibytes, groups), Cluster.NODES, folder), groups);
+    /** Starts the hosts in a new subfolder of {@code parent}. Some groups may have no leader yet. */
+    static HostCluster start(Contender system, int groups, Path parent) throws IOException {
+        String host = system.isJangada() ? JangadaHost.class.getName() : "io.jangada.bench.others.JRaftHost";
+        List<String> command = system.java(host, HEAP_MEBIBYTES, "-D" + BenchedGroups.PROPERTY + "=" + groups);
+        return new HostCluster(Cluster.start(command, parent), groups);
     }
 
     Cluster cluster() {
@@ -118,9 +124,28 @@ final class HostCluster implements AutoCloseable {
         return shares;
     }
 
-    /** Kills the hosts, because a library may need minutes to close thousands of groups. */
+    /** Adds the resources that the largest host holds. This pauses the hosts for a garbage collection. */
+    void addUsage(String row, Figures figures) throws IOException {
+        long heapBytes = cluster.askAll("heap").stream().mapToLong(Long::parseLong).max().orElseThrow();
+        figures.lower(row, "heap MiB", heapBytes / (double) (1 << 20));
+        if (Files.isDirectory(Path.of("/proc/self/task"))) {
+            figures.lower(row, "open files", mostFiles("fd"));
+            figures.lower(row, "threads", mostFiles("task"));
+        }
+    }
+
+    private double mostFiles(String name) throws IOException {
+        double most = 0;
+        for (ProcessHandle process : cluster.processes().handles()) {
+            try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(process.pid()), name))) {
+                most = Math.max(most, (double) files.count());
+            }
+        }
+        return most;
+    }
+
     @Override
     public void close() {
-        cluster.nodes().forEach(MeasuredProcess::kill);
+        cluster.close();
     }
 }

@@ -5,13 +5,14 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
+import io.jangada.bench.measure.PlainText;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A host of Jangada with its default settings. */
+/** A host of Jangada with its default settings, but in plain text. */
 final class JangadaHost {
     private JangadaHost() {}
 
@@ -21,7 +22,7 @@ final class JangadaHost {
 
     private static BenchedNode start(int self, Path folder, List<Integer> ports)
             throws IOException, InterruptedException {
-        RaftHost host = RaftHost.builder()
+        RaftHost host = PlainText.of(RaftHost.builder())
                 .self(NodeId.of(self), JangadaNode.address(ports, self))
                 .directory(folder)
                 .start();
@@ -36,11 +37,6 @@ final class JangadaHost {
     }
 
     private record HostedNode(RaftNode<Boolean> node, CommandCount commands) implements BenchedNode {
-        @Override
-        public String settings() {
-            return "this version, RaftHost with default settings";
-        }
-
         @Override
         public boolean leads() {
             return node.status().raft().leads();

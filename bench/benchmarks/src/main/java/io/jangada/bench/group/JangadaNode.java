@@ -4,25 +4,55 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
+import io.jangada.bench.measure.PlainText;
+import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A node of Jangada with its default settings, unless a scenario changes them through {@link NodeControl}. */
+/** A node of Jangada in plain text, with default settings unless a system property changes them. */
 final class JangadaNode implements BenchedNode {
+    /** The system property for a node that takes snapshots only on request, so that its log grows. */
+    static final String LONG_LOG = "jangada.bench.longLog";
+
+    /** The system property for a node whose log is on a {@link SlowSyncDisk}. */
+    static final String SLOW_SYNC = "jangada.bench.slowSync";
+
+    /** The system property for a node that uses its default secret. */
+    static final String SECRET = "jangada.bench.secret";
+
+    /** The length of a long log after a snapshot. */
+    private static final int TRAILING_ENTRIES = 1_000;
+
     private final CommandCount commands = new CommandCount();
+    private final CountingMachine machine = new CountingMachine(commands);
     private final RaftNode<Boolean> node;
-    private final NodeControl control;
 
     private JangadaNode(int self, Path folder, List<Integer> ports) throws IOException {
-        CountingMachine machine = new CountingMachine(commands);
         Jangada<Boolean> builder =
                 Jangada.builder(machine).directory(folder).self(NodeId.of(self), address(ports, self));
         builder.listen("127.0.0.1:" + Integer.getInteger(NodeProgram.LISTEN, ports.get(self - 1)));
-        control = new NodeControl(withPeers(builder, self, ports), machine, folder);
-        node = control.node();
+        if (Boolean.getBoolean(LONG_LOG)) {
+            SnapshotLimits limits = SnapshotLimits.DEFAULT;
+            builder.snapshots(SnapshotPolicy.ON_REQUEST)
+                    .snapshotLimits(
+                            new SnapshotLimits(TRAILING_ENTRIES, limits.maxChunkBytes(), limits.bytesPerSecond()));
+        }
+        if (Boolean.getBoolean(SLOW_SYNC)) {
+            builder.logStore(owner -> SegmentedLog.open(
+                    new SlowSyncDisk(RealDisk.open(Path.of(folder + "-log"))),
+                    new LogIdentity(owner.cluster(), owner.node()),
+                    LogOptions.DEFAULT));
+        }
+        node = withPeers(Boolean.getBoolean(SECRET) ? builder : PlainText.of(builder), self, ports)
+                .start();
     }
 
     /** Returns the address of the node with this number, from 1. */
@@ -42,11 +72,6 @@ final class JangadaNode implements BenchedNode {
 
     public static void main(String[] args) throws Exception {
         NodeProgram.run(args, JangadaNode::new);
-    }
-
-    @Override
-    public String settings() {
-        return "this version, default settings";
     }
 
     @Override
@@ -71,9 +96,14 @@ final class JangadaNode implements BenchedNode {
 
     @Override
     public String control(String request, String argument) throws InterruptedException {
-        return request.equals("applied")
-                ? Long.toString(commands.snapshot().count())
-                : control.answer(request, argument);
+        return switch (request) {
+            case "applied" -> Long.toString(commands.snapshot().count());
+            case "snapshot" -> {
+                machine.padSnapshots(Integer.parseInt(argument));
+                yield Long.toString(node.takeSnapshot().join().index());
+            }
+            default -> BenchedNode.super.control(request, argument);
+        };
     }
 
     @Override

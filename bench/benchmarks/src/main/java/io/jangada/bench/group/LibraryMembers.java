@@ -1,9 +1,9 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.measure.FreePorts;
-import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.measure.Members;
 import io.jangada.bench.measure.RequestPort;
+import io.jangada.bench.run.Contender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,8 +14,8 @@ public final class LibraryMembers implements Members {
     private final Cluster cluster;
     private final List<Integer> ports;
 
-    public LibraryMembers(Library library, Path folder, Duration roundTrip) throws IOException {
-        cluster = Cluster.start(library.command(Library.DEFAULT_HEAP_MEBIBYTES), COUNT, folder, roundTrip);
+    public LibraryMembers(Contender system, Path folder, Duration roundTrip) throws IOException {
+        cluster = Cluster.start(Cluster.rawNode(system), COUNT, folder, roundTrip);
         try {
             ports = FreePorts.take(COUNT);
             for (int member = 0; member < COUNT; member++) {
@@ -29,11 +29,6 @@ public final class LibraryMembers implements Members {
 
     private void serve(int member) throws IOException {
         cluster.nodes().get(member).ask("serve " + ports.get(member));
-    }
-
-    @Override
-    public String settings() throws IOException {
-        return cluster.settings();
     }
 
     @Override
@@ -63,8 +58,7 @@ public final class LibraryMembers implements Members {
     }
 
     @Override
-    public void close() throws IOException {
-        cluster.nodes().forEach(MeasuredProcess::kill);
+    public void close() {
         cluster.close();
     }
 }

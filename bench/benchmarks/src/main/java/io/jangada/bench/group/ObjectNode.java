@@ -4,6 +4,7 @@ import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.NodeProgram;
+import io.jangada.bench.measure.PlainText;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.objects.Command;
@@ -63,12 +64,9 @@ final class ObjectNode implements BenchedNode {
     private int rows;
 
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Replicated.Builder<Bank> builder = Replicated.transactional(Bank::new);
-        if (Boolean.getBoolean(NodeControl.LONG_LOG)) {
+        Replicated.Builder<Bank> builder = PlainText.of(Replicated.transactional(Bank::new));
+        if (Boolean.getBoolean(JangadaNode.LONG_LOG)) {
             builder.node(node -> node.snapshots(SnapshotPolicy.ON_REQUEST));
-        }
-        if (Boolean.getBoolean(NodeControl.INSECURE)) {
-            builder.insecure();
         }
         object = builder.commands(Transfer.class, Fill.class)
                 .directory(folder)
@@ -80,11 +78,6 @@ final class ObjectNode implements BenchedNode {
 
     public static void main(String[] args) throws Exception {
         NodeProgram.run(args, ObjectNode::new);
-    }
-
-    @Override
-    public String settings() {
-        return "this version, a replicated object";
     }
 
     @Override

@@ -2,68 +2,69 @@ package io.jangada.bench.group;
 
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.MeasuredProcess;
-import io.jangada.bench.report.Table;
+import io.jangada.bench.run.Contender;
+import io.jangada.bench.run.Figures;
+import io.jangada.bench.run.Settings;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Measures throughput and catch-up with a slow network or disk, where the windows of the protocol can limit them. */
-final class ReplicationRates {
+public final class ReplicationRates {
     private static final int MISSED_MEBIBYTES = 256;
     private static final int MEBIBYTE = 1 << 20;
 
-    private final List<List<@Nullable Object>> rows = new ArrayList<>();
-
     private ReplicationRates() {}
 
-    static Table run(String title, ScenarioSetup setup, Duration roundTrip, List<String> properties)
+    public static void distant(Contender system, Settings settings, Figures figures)
             throws IOException, InterruptedException {
-        ReplicationRates rates = new ReplicationRates();
-        setup.withCluster(Cluster.NODES, roundTrip, properties, cluster -> {
-            int seconds = setup.seconds();
-            rates.load("1 in progress", cluster.leader(), Load.closed(1, Load.SMALL, seconds));
-            rates.load(
-                    "10,000 per second",
-                    cluster.leader(),
-                    new Load(Load.OPEN_LOOP_CLIENTS, Load.SMALL, seconds, 10_000));
-            rates.load("8,192 in progress", cluster.leader(), Load.closed(8_192, Load.SMALL, seconds));
-            rates.load("the same at a follower", cluster.followers().get(0), Load.closed(8_192, Load.SMALL, seconds));
-            rates.load("4,096 of 4 KiB in progress", cluster.leader(), Load.closed(4_096, LibraryRun.LARGE, seconds));
-            rates.catchUp(cluster, false);
-            rates.catchUp(cluster, true);
-        });
-        return new Table(
-                title,
-                "In a catch-up, a follower receives " + MISSED_MEBIBYTES + " MiB, without other load.",
-                List.of("load", "MiB per second", "per second", "p50 µs", "p99 µs"),
-                rates.rows);
+        run(Cluster.rawNode(system, JangadaNode.LONG_LOG), Duration.ofMillis(60), settings, figures);
     }
 
-    private void load(String name, MeasuredProcess source, Load load) throws IOException {
-        Load.Result result = Load.Result.of(source.ask("load " + load));
-        rows.add(List.of(
-                name, result.perSecond() * load.bytes() / MEBIBYTE, result.perSecond(), result.median(), result.p99()));
+    public static void slowDisk(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        run(Cluster.rawNode(system, JangadaNode.LONG_LOG, JangadaNode.SLOW_SYNC), Duration.ZERO, settings, figures);
     }
 
-    private void catchUp(Cluster cluster, boolean bySnapshot) throws IOException, InterruptedException {
+    private static void run(List<String> command, Duration roundTrip, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        try (Cluster cluster = Cluster.start(command, Cluster.NODES, settings.folder(), roundTrip)) {
+            cluster.warmUp(settings.warmUpSeconds());
+            int seconds = settings.seconds();
+            Load.Result alone = cluster.run(Load.closed(1, Load.SMALL, seconds));
+            figures.lower("1 in flight", "p50 ms", alone.median() / 1e3);
+            Load.Result open = cluster.run(new Load(Load.OPEN_LOOP_CLIENTS, Load.SMALL, seconds, 10_000));
+            figures.lower("10,000 per second", "p50 ms", open.median() / 1e3);
+            Load many = Load.closed(8_192, Load.SMALL, seconds);
+            figures.higher("8,192 in flight", "per second", cluster.run(many).perSecond());
+            Load.Result forwarded = Load.Result.of(cluster.followers().getFirst().ask("load " + many));
+            figures.higher("8,192 in flight at a follower", "per second", forwarded.perSecond());
+            Load.Result large = cluster.run(Load.closed(4_096, Load.LARGE, seconds));
+            figures.higher("4,096 of 4 KiB in flight", "MiB/s", large.perSecond() * Load.LARGE / MEBIBYTE);
+            // A snapshot helps only if the follower misses more entries than the log keeps.
+            int missed = Math.max(16, settings.scaled(MISSED_MEBIBYTES));
+            figures.higher("catch-up of " + missed + " MiB by log", "MiB/s", catchUp(cluster, missed, false));
+            figures.higher("catch-up of " + missed + " MiB by snapshot", "MiB/s", catchUp(cluster, missed, true));
+            cluster.requireEqualNodes();
+        }
+    }
+
+    private static double catchUp(Cluster cluster, int mebibytes, boolean bySnapshot)
+            throws IOException, InterruptedException {
         cluster.requireEqualNodes();
         MeasuredProcess leader = cluster.leader();
         MeasuredProcess follower = cluster.followers().get(0);
         follower.pause();
         try {
-            leader.ask("load " + Load.counted(MISSED_MEBIBYTES * MEBIBYTE / LibraryRun.LARGE, LibraryRun.LARGE));
+            leader.ask("load " + Load.counted(mebibytes * MEBIBYTE / Load.LARGE, Load.LARGE));
             if (bySnapshot) {
-                leader.ask("snapshot " + MISSED_MEBIBYTES);
+                leader.ask("snapshot " + mebibytes);
             }
         } finally {
             follower.resume();
         }
         long startNanos = System.nanoTime();
         follower.awaitApplied(leader.number("applied"));
-        double rate = MISSED_MEBIBYTES * 1e9 / (System.nanoTime() - startNanos);
-        rows.add(Arrays.asList(bySnapshot ? "catch-up by snapshot" : "catch-up by log", rate, null, null, null));
+        return mebibytes * 1e9 / (System.nanoTime() - startNanos);
     }
 }

@@ -4,6 +4,7 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
+import io.jangada.bench.measure.PlainText;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.RemoteClient;
 import io.jangada.remote.RemoteServer;
@@ -47,8 +48,8 @@ final class ServingNode implements BenchedNode {
         var builder = Jangada.builder(new SessionStateMachine<>(new CountingMachine(commands), CODEC, LIMITS))
                 .directory(folder)
                 .self(NodeId.of(self), JangadaNode.address(ports, self));
-        node = JangadaNode.withPeers(builder, self, ports).start();
-        server = RemoteServer.builder(node, CODEC).start("127.0.0.1:0");
+        node = JangadaNode.withPeers(PlainText.of(builder), self, ports).start();
+        server = PlainText.of(RemoteServer.builder(node, CODEC)).start("127.0.0.1:0");
     }
 
     public static void main(String[] args) throws Exception {
@@ -57,12 +58,7 @@ final class ServingNode implements BenchedNode {
 
     /** Connects a client in this process to the servers with these addresses. */
     static RemoteClient<Boolean> connect(List<String> addresses) throws IOException {
-        return RemoteClient.builder(addresses, CODEC).options(OPTIONS).connect();
-    }
-
-    @Override
-    public String settings() {
-        return "this version, default settings, with sessions";
+        return RemoteClient.builder(addresses, CODEC).insecure().options(OPTIONS).connect();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.jangada.bench.locks;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.bench.measure.PlainText;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationBuilder;
 import io.jangada.coordination.FencedLock;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The members and a remote client of {@code jangada-coordination}, with default settings. */
+/** The members and a remote client of {@code jangada-coordination}, in plain text. */
 public final class JangadaLocks extends LockProgram {
     private static final int HOLDING_THREADS = 50;
 
@@ -38,12 +39,12 @@ public final class JangadaLocks extends LockProgram {
             String address = "127.0.0.1:" + ports.get(id + 2);
             builder = id == number ? builder.self(id, address) : builder.peer(id, address);
         }
-        started = builder.start();
+        started = PlainText.of(builder).start();
     }
 
     @Override
     protected void connect(List<String> addresses) throws IOException {
-        started = Coordination.builder().connectTo(addresses).start();
+        started = PlainText.of(Coordination.builder()).connectTo(addresses).start();
     }
 
     @Override
@@ -57,11 +58,6 @@ public final class JangadaLocks extends LockProgram {
                 lock.unlock();
             }
         };
-    }
-
-    @Override
-    protected String title() {
-        return "Jangada";
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** A process of {@link LockBench}: server 1, 2 or 3, or the client. It answers requests until its input ends. */
+/** A process of {@link Locks}: server 1, 2 or 3, or the client. It answers requests until its input ends. */
 public abstract class LockProgram {
     static final int CLIENT = 4;
 
@@ -32,14 +32,12 @@ public abstract class LockProgram {
 
     protected abstract Mutex mutex(String name);
 
-    protected abstract String title();
-
     protected String answer(String[] request) throws Exception {
-        if (request[0].equals("title")) {
-            return title();
+        if (request[0].equals("ready")) {
+            return "ready";
         }
         int[] numbers = Stream.of(request).skip(1).mapToInt(Integer::parseInt).toArray();
-        return Long.toString(rate(numbers[0], numbers[1], numbers[2]));
+        return Long.toString(rate(numbers[0], numbers[1], numbers[2], numbers[3]));
     }
 
     protected final void run(String[] args) throws Exception {
@@ -63,8 +61,8 @@ public abstract class LockProgram {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Returns the acquisitions per second of these threads on these locks, after a warm-up of the same length. */
-    private long rate(int threads, int locks, int seconds) throws Exception {
+    /** Returns the acquisitions per second of these threads on these locks. */
+    private long rate(int threads, int locks, int warmUpSeconds, int seconds) throws Exception {
         mutex("ready").lockAndUnlock();
         LongAdder count = new LongAdder();
         AtomicBoolean over = new AtomicBoolean();
@@ -80,7 +78,7 @@ public abstract class LockProgram {
                 return null;
             }));
         }
-        TimeUnit.SECONDS.sleep(seconds);
+        TimeUnit.SECONDS.sleep(warmUpSeconds);
         long before = count.sum();
         long start = System.nanoTime();
         TimeUnit.SECONDS.sleep(seconds);

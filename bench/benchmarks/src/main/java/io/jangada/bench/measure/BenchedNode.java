@@ -10,9 +10,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface BenchedNode extends AutoCloseable {
 
-    /** Returns all settings that matter for the speed, in one line. */
-    String settings();
-
     /** Returns whether this node is the leader. */
     boolean leads();
 

@@ -20,6 +20,7 @@ import org.HdrHistogram.Histogram;
  */
 public record Load(int clients, int bytes, int seconds, long perSecond) {
     public static final int SMALL = 256;
+    public static final int LARGE = 4_096;
 
     /** Less than the limits of all libraries, the lowest of which is 4,096. */
     public static final int OPEN_LOOP_CLIENTS = 4_000;

@@ -1,30 +1,24 @@
 package io.jangada.bench.measure;
 
+import io.jangada.bench.run.Figures;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A result and its costs.
+ * A result and its cost.
  *
  * @param cpu the CPU time of all nodes, which includes the load of a library
- * @param clientCpu the CPU time of this process, which creates the load of a server
- * @param runtime the work of all nodes; null if it was not measured
  */
-public record Measured(
-        Load.Result result,
-        Duration cpu,
-        Duration clientCpu,
-        @Nullable RuntimeWork runtime) {
-
-    public Measured with(RuntimeWork work) {
-        return new Measured(result, cpu, clientCpu, work);
+public record Measured(Load.Result result, Duration cpu) {
+    /** Adds the throughput, and the CPU time of one request. */
+    public void addRate(String row, Figures figures) {
+        figures.higher(row, "per second", result.perSecond());
+        figures.lower(row, "CPU µs", cpu.toNanos() / 1e3 / result.operations());
     }
 
-    public double cpuSecondsPer100000() {
-        return secondsPer100000(cpu, result.operations());
-    }
-
-    public static double secondsPer100000(Duration time, long operations) {
-        return time.toNanos() / 1e9 / Math.max(1, operations) * 100_000;
+    /** Adds the figures of {@link #addRate}, and the latency. */
+    public void addRateAndLatency(String row, Figures figures) {
+        addRate(row, figures);
+        figures.lower(row, "p50 µs", result.median());
+        figures.lower(row, "p99 µs", result.p99());
     }
 }

@@ -55,7 +55,7 @@ public final class MeasuredProcess implements AutoCloseable {
     }
 
     private IOException ended() throws IOException {
-        return new IOException("a node has ended; check --heap and the free space of --folder: " + lastLines(errors));
+        return new IOException("a node has ended; check the free space of --folder: " + lastLines(errors));
     }
 
     /** Waits for the answer to the previous request. */

@@ -13,9 +13,6 @@ public interface Members extends AutoCloseable {
         READ
     }
 
-    /** Returns the version and the settings. */
-    String settings() throws IOException, InterruptedException;
-
     /** Returns the current leader. */
     int leader() throws IOException;
 

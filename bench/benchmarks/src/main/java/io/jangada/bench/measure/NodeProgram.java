@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionException;
  * <p>It reads one request per line and answers each with one line, until its input ends:
  *
  * <ul>
- *   <li>{@code settings}, {@code leads}, {@code state}: the result of the method with this name
- *   <li>{@code allocated}, {@code compiler}: the values of {@link RuntimeWork} since the start
+ *   <li>{@code leads}, {@code state}: the result of the method with this name
+ *   <li>{@code allocated}: the bytes that the process has allocated on its heap
  *   <li>{@code heap}: the bytes of the heap and of direct buffers that are in use after a garbage collection
  *   <li>{@code load} with a {@link Load}: executes the load and returns the {@link Load.Result}
  *   <li>{@code serve} with a port: opens a {@link RequestPort}
@@ -76,12 +76,9 @@ public final class NodeProgram {
         String argument = line.substring(request.length()).strip();
         try {
             return switch (request) {
-                case "settings" -> node.settings();
                 case "leads" -> Boolean.toString(node.leads());
                 case "state" -> node.state();
                 case "allocated" -> Long.toString(allocatedBytes());
-                case "compiler" ->
-                    Long.toString(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
                 case "serve" -> {
                     RequestPort.serve(node, Integer.parseInt(argument));
                     yield "serving";

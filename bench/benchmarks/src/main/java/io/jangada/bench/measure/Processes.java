@@ -20,19 +20,18 @@ public record Processes(List<ProcessHandle> handles) {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** Returns the sum of the largest memory of each process, in MiB; 0 if the system does not report it. */
-    public long peakMebibytes() throws IOException {
-        return sum("status", "VmHWM:") >> 10;
+    /** Returns the resident memory of the largest process, in MiB; 0 if the system does not report it. */
+    public long largestMebibytes() throws IOException {
+        long largest = 0;
+        for (ProcessHandle handle : handles) {
+            largest = Math.max(largest, new Processes(List.of(handle)).residentMebibytes());
+        }
+        return largest;
     }
 
     /** Returns the sum of the resident memory of each process, in MiB; 0 if the system does not report it. */
     public long residentMebibytes() throws IOException {
         return sum("status", "VmRSS:") >> 10;
-    }
-
-    /** Returns the bytes that the processes have written to disks; 0 if the system does not report them. */
-    public long writtenBytes() throws IOException {
-        return sum("io", "write_bytes:") - sum("io", "cancelled_write_bytes:");
     }
 
     private long sum(String file, String label) throws IOException {
@@ -56,14 +55,8 @@ public record Processes(List<ProcessHandle> handles) {
      * @param file a new file for the output of strace
      */
     public @Nullable Double syncsPerCommand(Path file, Execution load) throws IOException, InterruptedException {
-        return callsPerCommand(SystemCalls.SYNCS, file, load);
-    }
-
-    @Nullable
-    Double callsPerCommand(String names, Path file, Execution load) throws IOException, InterruptedException {
-        SystemCalls count = SystemCalls.start(
-                        handles.stream().map(ProcessHandle::pid).toList(), names, file)
-                .orElse(null);
+        List<Long> pids = handles.stream().map(ProcessHandle::pid).toList();
+        SystemCalls count = SystemCalls.start(pids, SystemCalls.SYNCS, file).orElse(null);
         if (count == null) {
             return null;
         }
@@ -76,9 +69,8 @@ public record Processes(List<ProcessHandle> handles) {
     /** Runs a load and adds the CPU time. */
     public Measured measure(Execution load) throws IOException, InterruptedException {
         Duration before = cpuTime();
-        Duration clientBefore = current().cpuTime();
         Load.Result result = load.run();
-        return new Measured(result, cpuTime().minus(before), current().cpuTime().minus(clientBefore), null);
+        return new Measured(result, cpuTime().minus(before));
     }
 
     /** Executes a load and returns its result. */

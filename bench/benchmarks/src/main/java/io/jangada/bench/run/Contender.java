@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  * @param checkout the root of a built source tree; for a peer, the tree of this build
  */
 public record Contender(Kind kind, Path checkout) {
-    private static final List<String> LIBRARY_MODULES = List.of("library", "integrations");
+    private static final String LOAD_GENERATOR = "lib/jangada-cli-";
 
     /** This build, another checkout of Jangada, or a peer. */
     public enum Kind {
@@ -58,30 +60,44 @@ public record Contender(Kind kind, Path checkout) {
         String own = System.getProperty("java.class.path");
         return switch (kind) {
             case JANGADA, ETCD -> own;
-            case BASELINE -> String.join(File.pathSeparator, libraryJars()) + File.pathSeparator + own;
-            case JRAFT, CURATOR -> newestJar(checkout.resolve("bench/others")).toString();
+            case BASELINE -> libraryJars() + File.pathSeparator + own;
+            case JRAFT, CURATOR -> jar("bench/others").toString();
         };
     }
 
-    private List<String> libraryJars() throws IOException {
-        List<String> jars = new ArrayList<>();
-        for (String parent : LIBRARY_MODULES) {
-            try (Stream<Path> modules = Files.list(checkout.resolve(parent))) {
-                for (Path module : modules.sorted().toList()) {
-                    if (Files.isDirectory(module.resolve("target"))) {
-                        jars.add(newestJar(module).toString());
-                    }
-                }
-            }
-        }
-        return jars;
-    }
-
-    private static Path newestJar(Path module) throws IOException {
-        try (Stream<Path> files = Files.list(module.resolve("target"))) {
+    /** Returns the jar of a module of the checkout, such as {@code server/embedded}. */
+    public Path jar(String module) throws IOException {
+        Path target = checkout.resolve(module).resolve("target");
+        try (Stream<Path> files = Files.isDirectory(target) ? Files.list(target) : Stream.empty()) {
             return files.filter(file -> file.getFileName().toString().matches("jangada.*(\\d|SNAPSHOT)\\.jar"))
                     .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                    .orElseThrow(() -> new IOException("There is no jar in " + module + ". Build it with Maven."));
+                    .orElseThrow(() -> new IOException(
+                            "There is no jar in " + target + ". Run 'mvn package -DskipTests' in " + checkout + "."));
+        }
+    }
+
+    /** Returns a command line that runs a class with the library of this system. */
+    public List<String> java(String mainClass, int heapMebibytes, String... javaOptions) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add("-Xmx" + heapMebibytes + "m");
+        // A node that loses a thread for lack of memory may never answer. The standard output is for its answers.
+        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"));
+        command.addAll(List.of(javaOptions));
+        command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+        command.addAll(List.of("-cp", libraryClassPath(), mainClass));
+        return command;
+    }
+
+    /** Returns the jars of the baseline with their dependencies. All systems use the load generator of this build. */
+    private String libraryJars() throws IOException {
+        Path benchmarks = jar("bench/benchmarks");
+        try (JarFile jar = new JarFile(benchmarks.toFile())) {
+            String names = jar.getManifest().getMainAttributes().getValue("Class-Path");
+            return Stream.of(names.split(" "))
+                    .filter(name -> !name.startsWith(LOAD_GENERATOR))
+                    .map(name -> benchmarks.resolveSibling(name).toString())
+                    .collect(Collectors.joining(File.pathSeparator));
         }
     }
 }

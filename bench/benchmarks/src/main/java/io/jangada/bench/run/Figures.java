@@ -1,5 +1,7 @@
 package io.jangada.bench.run;
 
+import java.util.Locale;
+
 /** Receives the figures of one run. The report has one row for each pair of name and unit, in the order of arrival. */
 @FunctionalInterface
 public interface Figures {
@@ -13,5 +15,10 @@ public interface Figures {
     /** Adds a figure of which less is better, such as a latency or a size. */
     default void lower(String row, String unit, double value) {
         add(row, unit, false, value);
+    }
+
+    /** Formats a number for the name of a row. */
+    static String count(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
     }
 }

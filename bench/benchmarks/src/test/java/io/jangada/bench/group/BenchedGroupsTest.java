@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.Load;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class BenchedGroupsTest {
@@ -50,42 +48,18 @@ final class BenchedGroupsTest {
     }
 
     @Test
-    void ratiosReferToOneGroupAndToJangada() {
-        BusyGroups busy = new BusyGroups(1, 1, 1);
-        add(busy, Library.JANGADA, 1, 1_000);
-        add(busy, Library.JANGADA, 16, 400);
-        add(busy, Library.JRAFT, 16, 40);
-
-        List<List<@Nullable Object>> rows = busy.tables().get(0).rows();
-
-        assertThat(rows.get(1)).containsExactly(16, "jangada", 400.0, 40.0, 1.0);
-        assertThat(rows.get(2)).containsExactly(16, "jraft", 40.0, null, 10.0);
-    }
-
-    @Test
     void trafficCountsOnlyTheSocketsOfTheHosts() {
         String line = "ESTAB 0 0 a:1 b:2 users:((\"java\",pid=%d,fd=9)) bytes_sent:%d segs_out:9 data_segs_out:3 x";
 
-        SentTraffic traffic = SentTraffic.parse(
+        double bytes = SentTraffic.parse(
                 List.of(line.formatted(7, 100), line.formatted(77, 20), line.formatted(7, 1)), List.of(7L));
 
-        assertThat(traffic).isEqualTo(new SentTraffic(101, 6));
-    }
-
-    private static void add(BusyGroups busy, Library library, int groups, double perSecond) {
-        busy.add(
-                new BusyGroups.Setup(library, groups),
-                new BusyGroups.Outcome("", new ArrayList<>(List.of(perSecond)), new ArrayList<>()));
+        assertThat(bytes).isEqualTo(101);
     }
 
     private record Counting(boolean leads, AtomicInteger commands) implements BenchedNode {
         Counting(boolean leads) {
             this(leads, new AtomicInteger());
-        }
-
-        @Override
-        public String settings() {
-            return "";
         }
 
         @Override

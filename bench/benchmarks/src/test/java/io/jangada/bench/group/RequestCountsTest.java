@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RequestCountsTest {
     @Test
     void commandsAndReadsKeepTheirCosts(@TempDir Path folder) throws Exception {
-        try (Cluster cluster = RequestCounts.startStepped(20, folder)) {
+        try (Cluster cluster = SteppedHosts.start(20, folder)) {
             MeasuredProcess hosts = cluster.leader();
             Counters counters = new Counters(cluster.processes(), folder);
             Processes.Execution commands = () -> Load.Result.of(hosts.ask("commands 1000"));
@@ -43,7 +43,7 @@ final class RequestCountsTest {
     /** A table of the shared log has at least 64 rows, so fewer groups would hide their cost. */
     @Test
     void manyGroupsKeepTheirCosts(@TempDir Path folder) throws Exception {
-        try (Cluster cluster = RequestCounts.startStepped(100, folder)) {
+        try (Cluster cluster = SteppedHosts.start(100, folder)) {
             GroupCounts counts = GroupCounts.of(cluster.leader(), new Counters(cluster.processes(), folder), 100);
 
             SoftAssertions each = new SoftAssertions();

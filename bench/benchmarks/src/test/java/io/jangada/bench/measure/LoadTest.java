@@ -3,9 +3,6 @@ package io.jangada.bench.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.error.OverloadedException;
-import io.jangada.bench.group.Flood;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,23 +46,6 @@ final class LoadTest {
         assertThat(result.operations()).isEqualTo(200);
         assertThat(System.nanoTime() - begin).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(990));
         assertThat(result.perSecond()).isLessThan(202);
-    }
-
-    @Test
-    void floodSeparatesRejectionsFromOtherFailures() {
-        AtomicInteger calls = new AtomicInteger();
-        List<CompletableFuture<?>> answers = List.of(
-                CompletableFuture.failedFuture(new IllegalStateException("disk full")),
-                CompletableFuture.completedFuture(true),
-                CompletableFuture.failedFuture(new OverloadedException("busy")));
-
-        Flood.Outcome outcome = Flood.Outcome.of(Flood.run(
-                        command -> answers.get(Math.min(2, calls.getAndIncrement())), new Load(1, 16, 1, 1_000))
-                .toString());
-
-        assertThat(outcome.offered()).isEqualTo(calls.get()).isLessThanOrEqualTo(1_000);
-        assertThat(outcome.failed()).isOne();
-        assertThat(outcome.rejected()).isEqualTo(Math.max(0, calls.get() - 2));
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.ExponentialBackoffRetry;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +63,5 @@ public final class CuratorLocks extends LockProgram {
             mutex.acquire();
             mutex.release();
         };
-    }
-
-    @Override
-    protected String title() {
-        return "Curator " + LibraryVersions.of(InterProcessMutex.class) + ", ZooKeeper "
-                + LibraryVersions.of(ZooKeeper.class);
     }
 }

@@ -42,10 +42,9 @@ final class JRaftHost {
         }
         PeerId id = JRaftNode.peer(ports, self);
         RpcServer server = RaftRpcServerFactory.createAndStartRaftRpcServer(id.getEndpoint());
-        String changes = "one RPC server, shared timers" + (many ? ", write buffers of 1 MiB, 3 response threads" : "");
         return BenchedGroups.start(
                 group -> new JRaftNode(
-                        "group-" + group, id, folder.resolve("group-" + group), ports, options(many), server, changes),
+                        "group-" + group, id, folder.resolve("group-" + group), ports, options(many), server),
                 server::shutdown);
     }
 

@@ -11,7 +11,6 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -30,14 +29,12 @@ final class JRaftNode implements BenchedNode {
     private final CommandCount commands = new CommandCount();
     private final RaftGroupService service;
     private final Node node;
-    private final String changes;
     private final List<Integer> ports;
 
     /**
      * Starts a node.
      *
      * @param server the running server that this node shares with others; null if it has its own
-     * @param changes the differences from the default options, for the report
      */
     JRaftNode(
             String group,
@@ -45,9 +42,7 @@ final class JRaftNode implements BenchedNode {
             Path folder,
             List<Integer> ports,
             NodeOptions options,
-            @Nullable RpcServer server,
-            String changes) {
-        this.changes = changes;
+            @Nullable RpcServer server) {
         this.ports = ports;
         Configuration members = new Configuration();
         ports.forEach(port -> members.addPeer(new PeerId("127.0.0.1", port)));
@@ -70,29 +65,13 @@ final class JRaftNode implements BenchedNode {
     public static void main(String[] args) throws Exception {
         NodeProgram.run(
                 args,
-                (self, folder, ports) -> new JRaftNode(
-                        "bench",
-                        peer(ports, self),
-                        folder,
-                        ports,
-                        new NodeOptions(),
-                        proxiedServer(),
-                        "default options"));
+                (self, folder, ports) ->
+                        new JRaftNode("bench", peer(ports, self), folder, ports, new NodeOptions(), proxiedServer()));
     }
 
     private static @Nullable RpcServer proxiedServer() {
         Integer port = Integer.getInteger(NodeProgram.LISTEN);
         return port == null ? null : RaftRpcServerFactory.createAndStartRaftRpcServer(new Endpoint("127.0.0.1", port));
-    }
-
-    @Override
-    public String settings() {
-        RaftOptions options = node.getOptions().getRaftOptions();
-        return "SOFAJRaft " + LibraryVersions.of(Node.class) + ", " + changes + ": log in RocksDB, sync="
-                + options.isSync() + ", electionTimeoutMs=" + node.getOptions().getElectionTimeoutMs()
-                + ", applyBatch=" + options.getApplyBatch() + ", replicatorPipeline=" + options.isReplicatorPipeline()
-                + ", maxReplicatorInflightMsgs=" + options.getMaxReplicatorInflightMsgs() + ", disruptorBufferSize="
-                + options.getDisruptorBufferSize() + ", no snapshots";
     }
 
     @Override

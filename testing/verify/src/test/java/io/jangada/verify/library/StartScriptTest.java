@@ -60,7 +60,7 @@ final class StartScriptTest {
         }
         String[] variables = {"JAVA_HOME=" + folder.resolve("jdk"), "JANGADA_MVN=" + maven};
         List<String> get = List.of(script.toString(), "get");
-        List<String> bench = List.of(script.toString(), "bench", "log");
+        List<String> bench = List.of(script.toString(), "bench", "raw");
 
         succeeds(bench, variables);
         succeeds(bench, variables);
