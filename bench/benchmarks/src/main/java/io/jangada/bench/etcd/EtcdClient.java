@@ -13,6 +13,7 @@ import io.jangada.etcd.rpc.TxnRequest;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +23,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A client that sends its load to the leader of a cluster. Thread-safe. */
-final class EtcdClient implements AutoCloseable {
-    private static final int KEYS = 100_000;
+public final class EtcdClient implements AutoCloseable {
+    public static final int KEYS = 100_000;
+
     private static final int PUTS_IN_A_TRANSACTION = 100;
 
     /** The source of all values. Equal values would favor a server that compresses its files. */
@@ -39,7 +42,7 @@ final class EtcdClient implements AutoCloseable {
     private volatile int leader;
 
     /** Connects to the members that listen on these ports of 127.0.0.1. */
-    EtcdClient(List<Integer> ports) {
+    public EtcdClient(List<Integer> ports) {
         this.ports = ports;
         ports.forEach(port -> members.add(new GrpcConnection(thread.next(), port)));
     }
@@ -47,22 +50,32 @@ final class EtcdClient implements AutoCloseable {
     /** Sends a request for a random key. */
     CompletableFuture<?> send(EtcdRequest request, int bytes) {
         if (request.writes()) {
-            writtenBytes.addAndGet(bytes);
-            compactions.countWrite(bytes, Compactions.NO_WATCH);
+            countWrite(bytes);
         }
         return request.send(leader(), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
+    }
+
+    /** Counts a written value. After enough of them, the client compacts the history. */
+    public void countWrite(int bytes) {
+        writtenBytes.addAndGet(bytes);
+        compactions.countWrite(bytes, Compactions.NO_WATCH);
+    }
+
+    /** Opens another connection on the thread of this client. It closes with the client at the latest. */
+    public GrpcConnection connect(int port, @Nullable SslHandler tls, @Nullable String token) {
+        return new GrpcConnection(thread.next(), port, tls, token);
     }
 
     GrpcConnection member(int member) {
         return members.get(member);
     }
 
-    GrpcConnection leader() {
+    public GrpcConnection leader() {
         return members.get(leader);
     }
 
     /** Returns the position of the leader among the ports. */
-    int leaderIndex() {
+    public int leaderIndex() {
         return leader;
     }
 
@@ -71,7 +84,7 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /** Waits for the last compaction and for the followers, so that their work does not count for the next load. */
-    void settle() throws IOException {
+    public void settle() throws IOException {
         compactions.await();
         readAll();
         findLeader();
@@ -82,7 +95,7 @@ final class EtcdClient implements AutoCloseable {
         return status(leader).getDbSize();
     }
 
-    static ByteString randomValue(int bytes) {
+    public static ByteString randomValue(int bytes) {
         int from = ThreadLocalRandom.current().nextInt(NOISE.size() - bytes);
         return NOISE.substring(from, from + bytes);
     }
@@ -119,8 +132,13 @@ final class EtcdClient implements AutoCloseable {
 
     /** Creates all keys. */
     void createKeys(int bytes) {
-        writtenBytes.addAndGet((long) KEYS * bytes);
-        for (int from = 0; from < KEYS; from += PUTS_IN_A_TRANSACTION) {
+        createKeys(KEYS, bytes);
+    }
+
+    /** Creates the first keys, whose count must be a multiple of 100. */
+    public void createKeys(int count, int bytes) {
+        writtenBytes.addAndGet((long) count * bytes);
+        for (int from = 0; from < count; from += PUTS_IN_A_TRANSACTION) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {
                 puts.addSuccess(RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), randomValue(bytes))));
@@ -174,7 +192,7 @@ final class EtcdClient implements AutoCloseable {
         }
     }
 
-    static ByteString key(int number) {
+    public static ByteString key(int number) {
         return ByteString.copyFromUtf8("bench/" + number);
     }
 }

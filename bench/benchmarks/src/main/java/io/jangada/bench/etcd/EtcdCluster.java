@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** The running members of a cluster with the etcd API, and a client. Not thread-safe. */
-final class EtcdCluster implements AutoCloseable {
+public final class EtcdCluster implements AutoCloseable {
     static final int MEMBERS = 3;
 
     private static final Duration START_LIMIT = Duration.ofMinutes(1);
     private static final Duration CATCH_UP_LIMIT = Duration.ofHours(1);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Short, because the time of a start includes up to one pause. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final List<Process> members = new ArrayList<>();
     private final EtcdClient client;
@@ -31,20 +33,26 @@ final class EtcdCluster implements AutoCloseable {
     private final DelayProxy proxy;
     private final List<Integer> advertisedPorts;
     private final List<Integer> clientPorts;
+
+    /** Empty without TLS. */
+    private final List<Integer> tlsPorts;
+
     private final Path folder;
 
-    private EtcdCluster(List<String> command, int size, Path folder, Duration roundTrip) throws IOException {
-        List<Integer> ports = FreePorts.take(2 * size);
+    private EtcdCluster(List<String> command, int size, Path folder, Duration roundTrip, boolean tls)
+            throws IOException {
+        List<Integer> ports = FreePorts.take((tls ? 3 : 2) * size);
         this.command = command;
         this.folder = folder;
         peerPorts = ports.subList(0, size);
         proxy = new DelayProxy(roundTrip);
         advertisedPorts = proxy.forward(peerPorts);
         clientPorts = ports.subList(size, 2 * size);
+        tlsPorts = ports.subList(2 * size, ports.size());
         client = new EtcdClient(clientPorts);
     }
 
-    static EtcdCluster start(List<String> command, Path folder) throws IOException {
+    public static EtcdCluster start(List<String> command, Path folder) throws IOException {
         return start(command, MEMBERS, folder);
     }
 
@@ -53,21 +61,34 @@ final class EtcdCluster implements AutoCloseable {
      *
      * @param command a program with the flags of etcd
      */
-    static EtcdCluster start(List<String> command, int size, Path folder) throws IOException {
+    public static EtcdCluster start(List<String> command, int size, Path folder) throws IOException {
         return start(command, size, folder, Duration.ZERO);
     }
 
     /** Starts members with this round trip between them. */
     static EtcdCluster start(List<String> command, int size, Path folder, Duration roundTrip) throws IOException {
-        EtcdCluster cluster = new EtcdCluster(command, size, folder, roundTrip);
+        return new EtcdCluster(command, size, folder, roundTrip, false).launchAll();
+    }
+
+    /**
+     * Starts members with TLS between them, and with an additional client port for TLS.
+     *
+     * @param command a program with the flags of etcd, and the flags for its certificates
+     */
+    public static EtcdCluster startWithTls(List<String> command, Path folder) throws IOException {
+        return new EtcdCluster(command, MEMBERS, folder, Duration.ZERO, true).launchAll();
+    }
+
+    private EtcdCluster launchAll() throws IOException {
         try {
-            for (int member = 0; member < size; member++) {
-                cluster.members.add(cluster.launch(member, "new"));
+            for (int member = 0; member < peerPorts.size(); member++) {
+                members.add(launch(member, "new"));
             }
-            cluster.awaitReady(START_LIMIT);
-            return cluster;
+            awaitReady(START_LIMIT);
+            client.findLeader();
+            return this;
         } catch (IOException | RuntimeException e) {
-            cluster.close();
+            close();
             throw e;
         }
     }
@@ -75,17 +96,19 @@ final class EtcdCluster implements AutoCloseable {
     private Process launch(int member, String state) throws IOException {
         List<String> peers = new ArrayList<>();
         for (int other = 0; other < peerPorts.size(); other++) {
-            peers.add("node-" + other + "=" + url(advertisedPorts.get(other)));
+            peers.add("node-" + other + "=" + peerUrl(advertisedPorts.get(other)));
         }
-        String peer = url(advertisedPorts.get(member));
+        String peer = peerUrl(advertisedPorts.get(member));
+        String clients = clientUrl(member) + (tlsPorts.isEmpty() ? "" : ",https://127.0.0.1:" + tlsPort(member));
         List<String> line = new ArrayList<>(command);
         line.addAll(List.of(
                 "--name",
                 "node-" + member,
                 "--data-dir",
                 folder.resolve("node-" + member).toString()));
-        line.addAll(List.of("--listen-client-urls", clientUrl(member), "--advertise-client-urls", clientUrl(member)));
-        line.addAll(List.of("--listen-peer-urls", url(peerPorts.get(member)), "--initial-advertise-peer-urls", peer));
+        line.addAll(List.of("--listen-client-urls", clients, "--advertise-client-urls", clientUrl(member)));
+        line.addAll(
+                List.of("--listen-peer-urls", peerUrl(peerPorts.get(member)), "--initial-advertise-peer-urls", peer));
         line.addAll(List.of("--initial-cluster", String.join(",", peers), "--initial-cluster-state", state));
         ProcessBuilder process = new ProcessBuilder(line)
                 .redirectErrorStream(true)
@@ -117,18 +140,26 @@ final class EtcdCluster implements AutoCloseable {
                 .call(
                         "/etcdserverpb.Cluster/MemberAdd",
                         MemberAddRequest.newBuilder()
-                                .addPeerURLs(url(advertisedPorts.get(member)))
+                                .addPeerURLs(peerUrl(advertisedPorts.get(member)))
                                 .build())
                 .join();
         members.set(member, launch(member, "existing"));
         awaitReady(CATCH_UP_LIMIT);
     }
 
-    String clientUrl(int member) {
-        return url(clientPorts.get(member));
+    public String clientUrl(int member) {
+        return "http://127.0.0.1:" + clientPort(member);
     }
 
-    EtcdClient client() {
+    public int clientPort(int member) {
+        return clientPorts.get(member);
+    }
+
+    public int tlsPort(int member) {
+        return tlsPorts.get(member);
+    }
+
+    public EtcdClient client() {
         return client;
     }
 
@@ -136,7 +167,7 @@ final class EtcdCluster implements AutoCloseable {
         return members.get(member).toHandle();
     }
 
-    Processes processes() {
+    public Processes processes() {
         return new Processes(members.stream().map(Process::toHandle).toList());
     }
 
@@ -194,7 +225,7 @@ final class EtcdCluster implements AutoCloseable {
         }
     }
 
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    private String peerUrl(int port) {
+        return (tlsPorts.isEmpty() ? "http" : "https") + "://127.0.0.1:" + port;
     }
 }

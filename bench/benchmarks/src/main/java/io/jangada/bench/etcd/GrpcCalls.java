@@ -19,10 +19,12 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 streams of a {@link GrpcConnection}, with flow control. Used only by its event loop. */
@@ -30,10 +32,16 @@ final class GrpcCalls extends Http2FrameAdapter {
     /** The receive window of the connection and of each stream. */
     private static final int WINDOW_BYTES = 16 << 20;
 
+    private final String scheme;
     private final String authority;
+    private final @Nullable String token;
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final Map<String, Http2Headers> headersByPath = new HashMap<>();
     private final Map<Integer, MeasuredCall> open = new HashMap<>();
+
+    /** The calls with one request and any number of responses, which the server ends. */
+    private final Set<MeasuredCall> downloads = new HashSet<>();
+
     private final Queue<Request> unsent = new ArrayDeque<>();
     private final ByteBuf out = Unpooled.buffer();
 
@@ -46,8 +54,10 @@ final class GrpcCalls extends Http2FrameAdapter {
     private int receivedBytes;
     private @Nullable Throwable failure;
 
-    GrpcCalls(String authority) {
+    GrpcCalls(String scheme, String authority, @Nullable String token) {
+        this.scheme = scheme;
         this.authority = authority;
+        this.token = token;
         out.writeBytes(Http2CodecUtil.connectionPrefaceBuf());
         frame(Http2CodecUtil.SETTING_ENTRY_LENGTH, Http2FrameTypes.SETTINGS, 0, 0)
                 .writeShort(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE)
@@ -55,10 +65,13 @@ final class GrpcCalls extends Http2FrameAdapter {
         extendWindow(0, WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
-    /** Queues an encoded request of a call. */
-    void add(MeasuredCall call, byte[] request) {
+    /** Queues an encoded request of a call, which may be its last one. */
+    void add(MeasuredCall call, byte[] request, boolean last) {
         if (failure == null) {
-            unsent.add(new Request(call, request));
+            unsent.add(new Request(call, request, last));
+            if (last && !call.isUnary()) {
+                downloads.add(call);
+            }
         } else {
             call.result.completeExceptionally(failure);
         }
@@ -113,7 +126,7 @@ final class GrpcCalls extends Http2FrameAdapter {
                 return false;
             }
             int bytes = (int) Math.min(window, Math.min(rest, Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE));
-            int flags = bytes == rest && call.isUnary() ? Http2Flags.END_STREAM : 0;
+            int flags = bytes == rest && request.last ? Http2Flags.END_STREAM : 0;
             frame(bytes, Http2FrameTypes.DATA, flags, call.stream).writeBytes(request.bytes, request.sentBytes, bytes);
             request.sentBytes += bytes;
             call.sendCredit -= bytes;
@@ -133,14 +146,15 @@ final class GrpcCalls extends Http2FrameAdapter {
     }
 
     private Http2Headers headers(String path) {
-        return new DefaultHttp2Headers()
+        Http2Headers headers = new DefaultHttp2Headers()
                 .method(AsciiString.of("POST"))
-                .scheme(AsciiString.of("http"))
+                .scheme(AsciiString.of(scheme))
                 .path(AsciiString.of(path))
                 .authority(AsciiString.of(authority))
                 .add(AsciiString.of("content-type"), AsciiString.of("application/grpc"))
                 .add(AsciiString.of("user-agent"), AsciiString.of("jangada-bench"))
                 .add(AsciiString.of("te"), AsciiString.of("trailers"));
+        return token == null ? headers : headers.add(AsciiString.of("token"), AsciiString.of(token));
     }
 
     private ByteBuf frame(int length, byte type, int flags, int stream) {
@@ -178,7 +192,12 @@ final class GrpcCalls extends Http2FrameAdapter {
     public void onHeadersRead(
             ChannelHandlerContext context, int stream, Http2Headers headers, int padding, boolean last) {
         MeasuredCall call = last ? open.remove(stream) : null;
-        if (call != null) {
+        if (call == null) {
+            return;
+        }
+        if (!call.isUnary() && downloads.remove(call) && headers.contains("grpc-status", "0")) {
+            call.result.complete(new byte[0]);
+        } else {
             call.end(headers);
         }
     }
@@ -243,11 +262,13 @@ final class GrpcCalls extends Http2FrameAdapter {
     private static final class Request {
         final MeasuredCall call;
         final byte[] bytes;
+        final boolean last;
         int sentBytes;
 
-        Request(MeasuredCall call, byte[] bytes) {
+        Request(MeasuredCall call, byte[] bytes, boolean last) {
             this.call = call;
             this.bytes = bytes;
+            this.last = last;
         }
     }
 }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameReader;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection for gRPC calls to a port of 127.0.0.1. Thread-safe.
@@ -28,7 +30,7 @@ import java.util.function.Consumer;
  * <p>The client shares the cores with the measured servers, and grpc-java needs as much CPU time as a server. This
  * class uses one thread and writes all calls that follow from one read together. It does not reconnect.
  */
-final class GrpcConnection {
+public final class GrpcConnection {
     private static final int SILENCE_SECONDS = 120;
 
     private final EventLoop loop;
@@ -39,9 +41,17 @@ final class GrpcConnection {
 
     /** Starts to connect. If that fails, all calls fail. The connection closes when the event loop ends. */
     GrpcConnection(EventLoop loop, int port) {
+        this(loop, port, null, null);
+    }
+
+    /** Starts to connect, optionally with TLS. If there is a token, each call carries it. */
+    GrpcConnection(EventLoop loop, int port, @Nullable SslHandler tls, @Nullable String token) {
         this.loop = loop;
-        calls = new GrpcCalls("127.0.0.1:" + port);
+        calls = new GrpcCalls(tls == null ? "http" : "https", "127.0.0.1:" + port, token);
         channel = new NioSocketChannel();
+        if (tls != null) {
+            channel.pipeline().addLast(tls);
+        }
         channel.pipeline().addLast(new Input());
         // The event loop uses the fields from here on.
         loop.register(channel).syncUninterruptibly();
@@ -56,14 +66,14 @@ final class GrpcConnection {
     }
 
     /** Returns the encoded response. The result fails unless the server sends one message and the status OK. */
-    CompletableFuture<byte[]> call(String path, MessageLite request) {
+    public CompletableFuture<byte[]> call(String path, MessageLite request) {
         MeasuredCall call = new MeasuredCall(path, null);
-        send(call, request);
+        send(call, request, true);
         return call.result;
     }
 
     /** Returns the decoded response. */
-    <T> CompletableFuture<T> call(String path, MessageLite request, Parser<T> parser) {
+    public <T> CompletableFuture<T> call(String path, MessageLite request, Parser<T> parser) {
         return call(path, request).thenApply(response -> Answers.decode(parser, response));
     }
 
@@ -72,25 +82,37 @@ final class GrpcConnection {
      *
      * @param listener receives each encoded response on the event loop; if it throws, the stream fails
      */
-    Stream stream(String path, Consumer<byte[]> listener) {
+    public Stream stream(String path, Consumer<byte[]> listener) {
         return new Stream(new MeasuredCall(path, listener));
+    }
+
+    /** Passes each encoded response to the listener, on the event loop. The result completes with the status OK. */
+    public CompletableFuture<?> download(String path, MessageLite request, Consumer<byte[]> listener) {
+        MeasuredCall call = new MeasuredCall(path, listener);
+        send(call, request, true);
+        return call.result;
+    }
+
+    /** Starts to close the connection. Calls in flight fail. */
+    public void disconnect() {
+        loop.execute(channel::close);
     }
 
     boolean isOpen() {
         return channel.isOpen();
     }
 
-    private void send(MeasuredCall call, MessageLite request) {
+    private void send(MeasuredCall call, MessageLite request, boolean last) {
         byte[] encoded = MeasuredCall.encode(request);
         if (loop.inEventLoop()) {
-            add(call, encoded);
+            add(call, encoded, last);
         } else {
-            loop.execute(() -> add(call, encoded));
+            loop.execute(() -> add(call, encoded, last));
         }
     }
 
-    private void add(MeasuredCall call, byte[] request) {
-        calls.add(call, request);
+    private void add(MeasuredCall call, byte[] request, boolean last) {
+        calls.add(call, request, last);
         if (!flushFollows) {
             flushFollows = true;
             loop.execute(this::flush);
@@ -121,22 +143,22 @@ final class GrpcConnection {
     }
 
     /** A call with any number of requests and responses. It fails if the server ends it. */
-    final class Stream implements AutoCloseable {
+    public final class Stream implements AutoCloseable {
         private final MeasuredCall call;
 
         private Stream(MeasuredCall call) {
             this.call = call;
         }
 
-        void send(MessageLite request) {
-            GrpcConnection.this.send(call, request);
+        public void send(MessageLite request) {
+            GrpcConnection.this.send(call, request, false);
         }
 
         boolean hasFailed() {
             return call.result.isDone();
         }
 
-        void onFailure(Consumer<Throwable> action) {
+        public void onFailure(Consumer<Throwable> action) {
             call.result.whenComplete((_, problem) -> action.accept(problem));
         }
 
