@@ -96,6 +96,22 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- These three are only on the class path of the programs whose start is measured. -->
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-embedded</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-testkit</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-spring-boot-starter</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
@@ -200,6 +216,21 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
               <overWriteSnapshots>true</overWriteSnapshots>
+              <silent>true</silent>
+            </configuration>
+          </execution>
+          <execution>
+            <id>copy-spring</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <excludeGroupIds>io.jangada</excludeGroupIds>
+              <outputDirectory>${project.build.directory}/spring</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
               <silent>true</silent>
             </configuration>
           </execution>
