@@ -22,7 +22,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A client that sends its load to the leader of a cluster. Thread-safe. */
@@ -37,7 +36,6 @@ public final class EtcdClient implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Integer> ports;
     private final List<GrpcConnection> members = new CopyOnWriteArrayList<>();
-    private final AtomicLong writtenBytes = new AtomicLong();
     private final Compactions compactions = new Compactions(this::leader);
     private volatile int leader;
 
@@ -47,17 +45,8 @@ public final class EtcdClient implements AutoCloseable {
         ports.forEach(port -> members.add(new GrpcConnection(thread.next(), port)));
     }
 
-    /** Sends a request for a random key. */
-    CompletableFuture<?> send(EtcdRequest request, int bytes) {
-        if (request.writes()) {
-            countWrite(bytes);
-        }
-        return request.send(leader(), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
-    }
-
     /** Counts a written value. After enough of them, the client compacts the history. */
     public void countWrite(int bytes) {
-        writtenBytes.addAndGet(bytes);
         compactions.countWrite(bytes, Compactions.NO_WATCH);
     }
 
@@ -110,11 +99,6 @@ public final class EtcdClient implements AutoCloseable {
         }
     }
 
-    /** Returns the size of all values that were sent. */
-    long writtenBytes() {
-        return writtenBytes.get();
-    }
-
     /** Reconnects if necessary, and returns whether all members answer a linearizable read. */
     boolean isReady() {
         for (int member = 0; member < members.size(); member++) {
@@ -137,7 +121,6 @@ public final class EtcdClient implements AutoCloseable {
 
     /** Creates the first keys, whose count must be a multiple of 100. */
     public void createKeys(int count, int bytes) {
-        writtenBytes.addAndGet((long) count * bytes);
         for (int from = 0; from < count; from += PUTS_IN_A_TRANSACTION) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {

@@ -180,26 +180,6 @@ public final class EtcdCluster implements AutoCloseable {
         return largest;
     }
 
-    /** Returns the bytes that all members have allocated on their heaps. */
-    long allocatedBytes() throws IOException {
-        long sum = 0;
-        for (int member = 0; member < members.size(); member++) {
-            Process process = members.get(member);
-            boolean java = ThreadDump.isAvailable(process.toHandle());
-            sum += java ? ServerAllocation.ofJava(process.pid()) : ServerAllocation.ofGo(clientUrl(member));
-        }
-        return sum;
-    }
-
-    /** Returns the Raft messages that members of Jangada have received since the first call. */
-    double receivedMessages() throws IOException {
-        double sum = 0;
-        for (int member = 0; member < members.size(); member++) {
-            sum += ServerAllocation.metric(clientUrl(member), "jangada_messages_seconds_count");
-        }
-        return sum;
-    }
-
     /** Kills the members. In an orderly stop, the leader would wait for a leadership transfer to a stopped member. */
     @Override
     public void close() {

@@ -87,16 +87,6 @@ final class KubernetesClient {
                 });
     }
 
-    /** Gives a key a new value. Only one put of each key may be in flight. */
-    CompletableFuture<?> put(int number) {
-        return client.leader()
-                .call(
-                        EtcdRequest.PUT_PATH,
-                        EtcdRequest.put(KubernetesKeys.key(number), keys.nextValue(number)),
-                        PutResponse.parser())
-                .thenAccept(answer -> keys.written(number, answer.getHeader().getRevision()));
-    }
-
     CompletableFuture<?> get(int number) {
         return range(RangeRequest.newBuilder().setKey(KubernetesKeys.key(number)))
                 .thenAccept(answer -> keys.checkRange(answer, number, number + 1, 1));

@@ -1,10 +1,12 @@
 package io.jangada.bench.etcd;
 
+import com.google.protobuf.ByteString;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.Members;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** An {@link EtcdCluster} with default settings, whose clients use one key. */
@@ -23,9 +25,12 @@ public final class ServerMembers implements Members {
 
     @Override
     public boolean call(int member, Members.Request request, Duration timeout) {
-        EtcdRequest kind = request == Members.Request.READ ? EtcdRequest.LINEARIZABLE_RANGE : EtcdRequest.PUT;
-        return kind.send(cluster.client().member(member), EtcdClient.key(0), EtcdClient.randomValue(Load.SMALL))
-                .handle((response, failure) -> failure == null)
+        GrpcConnection server = cluster.client().member(member);
+        ByteString key = EtcdClient.key(0);
+        CompletableFuture<?> response = request == Members.Request.READ
+                ? server.call(EtcdRequest.RANGE_PATH, EtcdRequest.range(key))
+                : server.call(EtcdRequest.PUT_PATH, EtcdRequest.put(key, EtcdClient.randomValue(Load.SMALL)));
+        return response.handle((_, failure) -> failure == null)
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }

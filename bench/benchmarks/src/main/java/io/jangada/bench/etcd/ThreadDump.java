@@ -21,12 +21,8 @@ final class ThreadDump {
     }
 
     static String of(long pid) throws IOException {
-        return jcmd(pid, "Thread.print -e");
-    }
-
-    static String jcmd(long pid, String command) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process dump = new ProcessBuilder(jcmd, Long.toString(pid), command)
+        Process dump = new ProcessBuilder(jcmd, Long.toString(pid), "Thread.print")
                 .redirectErrorStream(true)
                 .start();
         try (InputStream in = dump.getInputStream()) {

@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** The running processes of a system, and the resources that they have used so far. */
 public record Processes(List<ProcessHandle> handles) {
 
-    public static Processes current() {
-        return new Processes(List.of(ProcessHandle.current()));
-    }
-
     public Duration cpuTime() {
         return handles.stream()
                 .map(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO))

@@ -13,6 +13,7 @@ import io.jangada.bench.group.RawCommands;
 import io.jangada.bench.group.ReplicationRates;
 import io.jangada.bench.group.RocksBenchmark;
 import io.jangada.bench.locks.Locks;
+import io.jangada.bench.routes.Routes;
 import io.jangada.bench.run.Contender.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class Workloads {
         Workloads table = new Workloads();
         table.addLibrary();
         table.addServer();
+        table.loads.addAll(Routes.ALL);
         table.addFailures();
         table.addLong();
         return List.copyOf(table.loads);
