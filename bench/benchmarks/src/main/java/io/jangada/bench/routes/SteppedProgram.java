@@ -6,11 +6,13 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.bench.etcd.Answers;
 import io.jangada.bench.measure.FreePorts;
+import io.jangada.bench.measure.Load;
 import io.jangada.embedded.EmbeddedJangada;
 import io.jangada.testkit.cluster.TestCluster;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 
 /**
  * Uses the library as an application does, in steps that {@link LibraryRoutes} times. Each step waits for one byte of
@@ -87,12 +88,15 @@ final class SteppedProgram {
         SizedState state = new SizedState();
         try (RaftNode<Integer> node = onlyMember(state, folder.resolve("first")).start()) {
             resize(node, bytes);
-            node.backup(backup);
+            // A baseline of 0.7.0 has neither backup nor rollBack. In later releases, restoreSnapshot calls rollBack.
+            try (InputStream content = node.exportSnapshot(node.takeSnapshot().join())) {
+                Files.copy(content, backup);
+            }
             endStep("saved");
             resize(node, 1);
             endStep("changed");
             try (InputStream content = Files.newInputStream(backup)) {
-                node.rollBack(content, Duration.ofMinutes(5));
+                node.restoreSnapshot(content, Duration.ofMinutes(5));
             }
             Answers.requireEqual("the restored size", node.read(state::size).join(), bytes);
             endStep("rolled back");
@@ -119,29 +123,46 @@ final class SteppedProgram {
         Answers.require(Objects.equals(node.propose(command).join(), bytes), "the state has another size");
     }
 
-    /** A state of random bytes. Each command is the new size, as a decimal number. */
+    /** A state machine whose snapshots have a chosen size. Each command is the new size, as a decimal number. */
     static final class SizedState implements StateMachine<Integer> {
-        private byte[] content = new byte[0];
+        private int size;
 
         int size() {
-            return content.length;
+            return size;
         }
 
         @Override
         public Integer apply(long index, long term, byte[] command) {
-            content = new byte[Integer.parseInt(new String(command, StandardCharsets.UTF_8))];
-            new SplittableRandom(index).nextBytes(content);
-            return size();
+            size = Integer.parseInt(new String(command, StandardCharsets.UTF_8));
+            return size;
         }
 
         @Override
         public Optional<StateSnapshot> snapshot() {
-            return Optional.of(StateSnapshot.of(content));
+            return Optional.of(new Noise(size));
         }
 
         @Override
         public void restore(long index, long term, InputStream state) throws IOException {
-            content = state.readAllBytes();
+            size = Math.toIntExact(state.transferTo(OutputStream.nullOutputStream()));
         }
+    }
+
+    private record Noise(int bytes) implements StateSnapshot {
+        @Override
+        public boolean isFrozen() {
+            return true;
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            byte[] block = Load.randomBytes(1 << 20);
+            for (int rest = bytes; rest > 0; rest -= block.length) {
+                out.write(block, 0, Math.min(rest, block.length));
+            }
+        }
+
+        @Override
+        public void close() {}
     }
 }
