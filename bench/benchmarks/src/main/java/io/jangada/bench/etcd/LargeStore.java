@@ -52,7 +52,8 @@ public final class LargeStore {
     private static void run(Contender system, int members, int valueBytes, Settings settings, Figures figures)
             throws IOException, InterruptedException {
         int count = settings.scaled(KEYS);
-        ServerProgram server = system.server().withHeap(Math.max(MIN_HEAP_MEBIBYTES, count * HEAP_BYTES_PER_KEY >> 20));
+        long heapMebibytes = Math.max(MIN_HEAP_MEBIBYTES, (count * HEAP_BYTES_PER_KEY) >> 20);
+        ServerProgram server = system.server().withHeap(heapMebibytes);
         List<String> command = new ArrayList<>(server.command(ServerProgram.QUOTA_BYTES + 4L * count * valueBytes));
         command.add("--backup-format=jangada");
         try (EtcdCluster cluster = EtcdCluster.start(command, members, settings.folder())) {
