@@ -15,6 +15,8 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.net.ConnectionGate;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -79,6 +81,17 @@ public final class ServerEndpoint {
         }
         HttpUrl url = HttpUrl.parse((secure ? "https://" : "http://") + authority);
         return new ServerEndpoint(url, secure ? trust : null, timeout, null, null);
+    }
+
+    /**
+     * Ends the shared connections of this process for good. Call this before it exits: Java waits 300 ms for a thread
+     * that is in native code, as an idle event loop is.
+     */
+    public static void closeAll() {
+        if (!CHANNELS.isEmpty()) {
+            CHANNELS.values().forEach(ManagedChannel::shutdownNow);
+            Shared.THREAD.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
     }
 
     /** Returns the same endpoint for calls of a user. */
@@ -149,6 +162,7 @@ public final class ServerEndpoint {
         ManagedChannel channel = CHANNELS.computeIfAbsent(
                 new Target(url, trust),
                 _ -> builder()
+                        .eventLoopGroup(Shared.THREAD)
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
                         .build());
@@ -168,6 +182,7 @@ public final class ServerEndpoint {
     private NettyChannelBuilder builder() {
         requireKnownHost();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target())
+                .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .maxInboundMetadataSize(ConnectionGate.DIRECT_HEADER_BYTES)
                 .disableRetry();
@@ -189,6 +204,11 @@ public final class ServerEndpoint {
                     .withCause(e)
                     .asRuntimeException();
         }
+    }
+
+    /** The thread of the shared connections. A process without one does not load Netty for it. */
+    private static final class Shared {
+        static final EventLoopGroup THREAD = EndpointConnection.newThread();
     }
 
     private record Target(HttpUrl url, @Nullable ServerTrust trust) {}

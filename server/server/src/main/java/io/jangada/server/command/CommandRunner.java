@@ -1,5 +1,6 @@
 package io.jangada.server.command;
 
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.NearestName;
 import io.jangada.server.config.OddCharacter;
@@ -30,6 +31,7 @@ public final class CommandRunner {
         line.setErr(new SafeLines(new OutputStreamWriter(System.err, terminalCharset())));
         int code = run(line, arguments);
         line.getOut().flush();
+        ServerEndpoint.closeAll();
         System.exit(code);
     }
 
