@@ -44,6 +44,15 @@ public final class ObjectCosts {
         }
     }
 
+    /** Measures the set-up of the README. */
+    public static void secret(Contender system, Settings settings, Figures figures)
+            throws IOException, InterruptedException {
+        try (Cluster cluster = start(system, settings, JangadaNode.SECRET)) {
+            fill(cluster, FEW_ROWS, 0);
+            RawCommands.measureRoutes(cluster, Map.of("commands with a secret", cluster::run), settings, figures);
+        }
+    }
+
     public static void large(Contender system, Settings settings, Figures figures)
             throws IOException, InterruptedException {
         try (Cluster cluster = start(system, settings)) {

@@ -64,7 +64,8 @@ final class ObjectNode implements BenchedNode {
     private int rows;
 
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Replicated.Builder<Bank> builder = PlainText.of(Replicated.transactional(Bank::new));
+        Replicated.Builder<Bank> usual = Replicated.transactional(Bank::new);
+        Replicated.Builder<Bank> builder = Boolean.getBoolean(JangadaNode.SECRET) ? usual : PlainText.of(usual);
         if (Boolean.getBoolean(JangadaNode.LONG_LOG)) {
             builder.node(node -> node.snapshots(SnapshotPolicy.ON_REQUEST));
         }

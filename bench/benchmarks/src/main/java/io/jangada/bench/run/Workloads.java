@@ -52,6 +52,7 @@ final class Workloads {
         add("warm-up", "One raw command in flight on new processes", JRAFT, RawCommands::warmUp);
         add("forwarding", "Commands from a follower, a session and a remote client", BASELINE, RawCommands::forwarding);
         add("objects", "A replicated object with 1,000 rows", BASELINE, ObjectCosts::small);
+        add("secret-objects", "The same object with the default secret", ALONE, ObjectCosts::secret);
         add("large-objects", "A million rows, and a snapshot of 500 MB", BASELINE, ObjectCosts::large);
         add("groups-1", "Three hosts with one group", JRAFT, new BusyGroups(1));
         add("groups-100", "Three hosts with 100 busy groups", JRAFT, new BusyGroups(100));
