@@ -43,7 +43,10 @@ public final class Footprint {
                 client.compactions().start(Compactions.NO_WATCH);
                 client.compactions().await();
             }
-            figures.lower("40,000 puts of 4 KiB", "CPU s", member.cpuTime().minus(before).toNanos() / 1e9);
+            figures.lower(
+                    "40,000 puts of 4 KiB",
+                    "CPU s",
+                    member.cpuTime().minus(before).toNanos() / 1e9);
             figures.lower("after the puts", "resident MiB", (double) member.residentMebibytes());
             Thread.sleep(settings.warmUp());
             figures.lower(settings.warmUpSeconds() + " s later", "resident MiB", (double) member.residentMebibytes());

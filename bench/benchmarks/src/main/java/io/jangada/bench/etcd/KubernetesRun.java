@@ -66,7 +66,8 @@ public final class KubernetesRun {
             cluster.client().settle();
             List<ProcessHandle> members = cluster.processes().handles();
             ThreadTimes before = ThreadTimes.of(members);
-            long updates = run.client.run(KubernetesLoad.UPDATE, settings.time()).operations();
+            long updates =
+                    run.client.run(KubernetesLoad.UPDATE, settings.time()).operations();
             ThreadTimes.of(members).withJavaNames(members).since(before, updates).entrySet().stream()
                     .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                     .forEach(thread -> figures.lower(thread.getKey(), "CPU µs", thread.getValue()));

@@ -33,10 +33,14 @@ public enum Failover {
                     warmUp = MIN_WARM_UP_REQUESTS;
                 }
                 String row = incident.toString();
-                double worst = impacts.stream().mapToDouble(Impact::gapMillis).max().orElseThrow();
+                double worst =
+                        impacts.stream().mapToDouble(Impact::gapMillis).max().orElseThrow();
                 figures.lower(row, "ms without a write, median", Medians.of(impacts, Impact::gapMillis));
                 figures.lower(row, "ms without a write, worst", worst);
-                figures.lower(row, "failed requests", impacts.stream().mapToDouble(Impact::failed).sum());
+                figures.lower(
+                        row,
+                        "failed requests",
+                        impacts.stream().mapToDouble(Impact::failed).sum());
             }
         }
     }

@@ -46,7 +46,8 @@ public final class Cluster implements AutoCloseable {
     /** Returns the command line of a node in which these system properties are true. */
     static List<String> command(Contender system, String node, int heapMebibytes, String... properties)
             throws IOException {
-        String[] options = Stream.of(properties).map(name -> "-D" + name + "=true").toArray(String[]::new);
+        String[] options =
+                Stream.of(properties).map(name -> "-D" + name + "=true").toArray(String[]::new);
         return system.java(node, heapMebibytes, options);
     }
 

@@ -126,7 +126,8 @@ final class HostCluster implements AutoCloseable {
 
     /** Adds the resources that the largest host holds. This pauses the hosts for a garbage collection. */
     void addUsage(String row, Figures figures) throws IOException {
-        long heapBytes = cluster.askAll("heap").stream().mapToLong(Long::parseLong).max().orElseThrow();
+        long heapBytes =
+                cluster.askAll("heap").stream().mapToLong(Long::parseLong).max().orElseThrow();
         figures.lower(row, "heap MiB", heapBytes / (double) (1 << 20));
         if (Files.isDirectory(Path.of("/proc/self/task"))) {
             figures.lower(row, "open files", mostFiles("fd"));

@@ -37,7 +37,8 @@ public final class ReplicationRates {
             figures.lower("10,000 per second", "p50 ms", open.median() / 1e3);
             Load many = Load.closed(8_192, Load.SMALL, seconds);
             figures.higher("8,192 in flight", "per second", cluster.run(many).perSecond());
-            Load.Result forwarded = Load.Result.of(cluster.followers().getFirst().ask("load " + many));
+            Load.Result forwarded =
+                    Load.Result.of(cluster.followers().getFirst().ask("load " + many));
             figures.higher("8,192 in flight at a follower", "per second", forwarded.perSecond());
             Load.Result large = cluster.run(Load.closed(4_096, Load.LARGE, seconds));
             figures.higher("4,096 of 4 KiB in flight", "MiB/s", large.perSecond() * Load.LARGE / MEBIBYTE);

@@ -58,7 +58,10 @@ final class ServingNode implements BenchedNode {
 
     /** Connects a client in this process to the servers with these addresses. */
     static RemoteClient<Boolean> connect(List<String> addresses) throws IOException {
-        return RemoteClient.builder(addresses, CODEC).insecure().options(OPTIONS).connect();
+        return RemoteClient.builder(addresses, CODEC)
+                .insecure()
+                .options(OPTIONS)
+                .connect();
     }
 
     @Override

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 record CheckedCalls(GrpcConnection connection) {
     CompletableFuture<?> get(ByteString key, int bytes) {
         return connection
-                .call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key).build(), RangeResponse.parser())
+                .call(
+                        "/etcdserverpb.KV/Range",
+                        RangeRequest.newBuilder().setKey(key).build(),
+                        RangeResponse.parser())
                 .thenAccept(found -> {
                     Answers.requireEqual("the number of keys", found.getKvsCount(), 1);
                     Answers.requireEqual("the size", found.getKvs(0).getValue().size(), bytes);

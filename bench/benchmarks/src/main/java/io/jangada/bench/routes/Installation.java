@@ -18,7 +18,10 @@ record Installation(Contender contender, Path folder) {
                         "env",
                         "JANGADA_SERVER_JAR=" + contender.jar("server/server"),
                         "JANGADA_CLI_JAR=" + contender.jar("server/cli"),
-                        contender.checkout().resolve("deploy/archive/bin/jangada").toString()),
+                        contender
+                                .checkout()
+                                .resolve("deploy/archive/bin/jangada")
+                                .toString()),
                 arguments);
     }
 

@@ -37,7 +37,9 @@ final class LibraryRoutes {
     }
 
     static void testCluster(Installation system, RouteRows rows) throws IOException, InterruptedException {
-        List<String> names = STARTS.stream().map(start -> "test cluster until the first command, " + start).toList();
+        List<String> names = STARTS.stream()
+                .map(start -> "test cluster until the first command, " + start)
+                .toList();
         addSteps(rows, system, classPath(system, "testing/testkit"), names, "test-cluster");
         rows.measure();
     }
@@ -45,8 +47,8 @@ final class LibraryRoutes {
     static void spring(Installation system, RouteRows rows) throws IOException, InterruptedException {
         // The build copies Spring next to the jar of the benchmarks. A baseline uses the same version.
         String own = System.getProperty("java.class.path");
-        String spring =
-                File.pathSeparator + Path.of(own.split(File.pathSeparator, 2)[0]).resolveSibling("spring") + "/*";
+        String spring = File.pathSeparator
+                + Path.of(own.split(File.pathSeparator, 2)[0]).resolveSibling("spring") + "/*";
         String starter = classPath(system, "integrations/spring-boot-starter", "integrations/micrometer");
         addSteps(rows, system, own + spring, List.of("start of Spring Boot without the starter"), "spring");
         addSteps(rows, system, starter + spring, List.of("start of Spring Boot until the first command"), "starter");
@@ -95,12 +97,15 @@ final class LibraryRoutes {
 
         Child(Installation system, String classPath, String... arguments) throws IOException {
             folder = BenchFolder.begin(system.folder()).toAbsolutePath();
-            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
             // The jar of the server brings Logback, which the embedded server does not have.
             String noLog = "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider";
             List<String> command =
                     List.of(java, noLog, "-cp", classPath, SteppedProgram.class.getName(), folder.toString());
-            process = new ProcessBuilder(Installation.concat(command, arguments)).redirectErrorStream(true).start();
+            process = new ProcessBuilder(Installation.concat(command, arguments))
+                    .redirectErrorStream(true)
+                    .start();
         }
 
         /** Runs the next step, and returns its result. */

@@ -64,7 +64,9 @@ final class ProcessRoutes {
     }
 
     static void firstPut(EtcdClient client) {
-        long revision = new CheckedCalls(client.leader()).put(EtcdClient.key(0), Load.SMALL).join();
+        long revision = new CheckedCalls(client.leader())
+                .put(EtcdClient.key(0), Load.SMALL)
+                .join();
         Answers.requireEqual("the revision of the first put", revision, 2);
     }
 

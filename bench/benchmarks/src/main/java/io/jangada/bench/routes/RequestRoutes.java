@@ -61,10 +61,14 @@ final class RequestRoutes {
                     .setKey(ByteString.copyFromUtf8("bench/"))
                     .setRangeEnd(ByteString.copyFromUtf8("bench0"))
                     .build();
-            rows.rate("128 puts and their deletion", 1, (_, _) -> putBatch(client, calls)
-                    .thenCompose(_ -> client.leader()
-                            .call("/etcdserverpb.KV/DeleteRange", batch, DeleteRangeResponse.parser()))
-                    .thenAccept(done -> Answers.requireEqual("the number of deleted keys", done.getDeleted(), BATCH)));
+            rows.rate(
+                    "128 puts and their deletion",
+                    1,
+                    (_, _) -> putBatch(client, calls)
+                            .thenCompose(_ -> client.leader()
+                                    .call("/etcdserverpb.KV/DeleteRange", batch, DeleteRangeResponse.parser()))
+                            .thenAccept(done ->
+                                    Answers.requireEqual("the number of deleted keys", done.getDeleted(), BATCH)));
             rows.measure();
             // These come last, because they leave the most background work.
             rows.rate("puts of 1 MiB", 4, (i, _) -> {
@@ -128,28 +132,33 @@ final class RequestRoutes {
 
     private static CompletableFuture<?> useLock(GrpcConnection server, long lease) {
         ByteString name = ByteString.copyFromUtf8("lock");
-        LockRequest lock = LockRequest.newBuilder().setName(name).setLease(lease).build();
+        LockRequest lock =
+                LockRequest.newBuilder().setName(name).setLease(lease).build();
         return server.call("/v3lockpb.Lock/Lock", lock, LockResponse.parser()).thenCompose(held -> {
             Answers.require(held.getKey().startsWith(name), "the lock has another name");
-            UnlockRequest unlock = UnlockRequest.newBuilder().setKey(held.getKey()).build();
+            UnlockRequest unlock =
+                    UnlockRequest.newBuilder().setKey(held.getKey()).build();
             return server.call("/v3lockpb.Lock/Unlock", unlock);
         });
     }
 
     private static CompletableFuture<Long> grant(GrpcConnection server) {
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(86_400).build();
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setTTL(86_400).build();
         return server.call("/etcdserverpb.Lease/LeaseGrant", request, LeaseGrantResponse.parser())
                 .thenApply(LeaseGrantResponse::getID);
     }
 
     private static CompletableFuture<?> useLease(GrpcConnection server, ByteString key) {
-        return grant(server).thenCompose(lease -> new CheckedCalls(server)
-                .put(CheckedCalls.putOf(key, Load.SMALL).setLease(lease))
-                .thenCompose(revision -> revoke(server, lease, revision)));
+        return grant(server)
+                .thenCompose(lease -> new CheckedCalls(server)
+                        .put(CheckedCalls.putOf(key, Load.SMALL).setLease(lease))
+                        .thenCompose(revision -> revoke(server, lease, revision)));
     }
 
     private static CompletableFuture<?> revoke(GrpcConnection server, long lease, long putRevision) {
-        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        LeaseRevokeRequest request =
+                LeaseRevokeRequest.newBuilder().setID(lease).build();
         return server.call("/etcdserverpb.Lease/LeaseRevoke", request, LeaseRevokeResponse.parser())
                 .thenAccept(done -> Answers.require(done.getHeader().getRevision() > putRevision, "no key is deleted"));
     }
@@ -160,10 +169,15 @@ final class RequestRoutes {
         String password = UUID.randomUUID().toString();
         auth(server, "UserAdd", AuthUserAddRequest.newBuilder().setName(root).setPassword(password));
         auth(server, "RoleAdd", AuthRoleAddRequest.newBuilder().setName(root));
-        auth(server, "UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root));
+        auth(
+                server,
+                "UserGrantRole",
+                AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root));
         auth(server, "AuthEnable", AuthEnableRequest.newBuilder());
-        MessageLite.Builder login = AuthenticateRequest.newBuilder().setName(root).setPassword(password);
-        return Answers.decode(AuthenticateResponse.parser(), auth(server, "Authenticate", login)).getToken();
+        MessageLite.Builder login =
+                AuthenticateRequest.newBuilder().setName(root).setPassword(password);
+        return Answers.decode(AuthenticateResponse.parser(), auth(server, "Authenticate", login))
+                .getToken();
     }
 
     private static byte[] auth(GrpcConnection server, String method, MessageLite.Builder request) {
@@ -180,8 +194,10 @@ final class RequestRoutes {
                     .formatted(base64(ByteString.copyFromUtf8("bench/")), base64(ByteString.copyFromUtf8("bench0")));
             rows.times(laps -> {
                 laps.start();
-                post(url, folder + "\"keys_only\":true,\"limit\":50}", base64(EtcdClient.key(0))).join();
-                post(url, folder + "\"count_only\":true}", "\"" + EtcdClient.KEYS + "\"").join();
+                post(url, folder + "\"keys_only\":true,\"limit\":50}", base64(EtcdClient.key(0)))
+                        .join();
+                post(url, folder + "\"count_only\":true}", "\"" + EtcdClient.KEYS + "\"")
+                        .join();
                 laps.stop("page of the console, 100,000 keys");
             });
             rows.measure();
@@ -192,7 +208,8 @@ final class RequestRoutes {
     private static CompletableFuture<?> post(String url, String json, String expected) {
         Runnable call = () -> {
             try {
-                HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+                HttpURLConnection http =
+                        (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
                 http.setDoOutput(true);
                 http.setReadTimeout(60_000);
                 http.setRequestProperty("Content-Type", "application/json");

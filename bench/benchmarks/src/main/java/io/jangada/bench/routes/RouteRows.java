@@ -29,7 +29,9 @@ final class RouteRows {
     /** Adds the throughput of clients that each wait for their previous operation. */
     void rate(String row, int clients, ClosedLoop.Target operation) {
         add((time, out) -> out.higher(
-                row, "per second", ClosedLoop.timed(operation, clients, time).await().perSecond()));
+                row,
+                "per second",
+                ClosedLoop.timed(operation, clients, time).await().perSecond()));
     }
 
     /** Adds the median times of the steps of a round. The round runs at least once, and repeats until the time ends. */

@@ -103,7 +103,8 @@ final class SteppedProgram {
         }
         endStep("closed");
         SizedState empty = new SizedState();
-        try (RaftNode<Integer> node = onlyMember(empty, folder.resolve("second")).initialState(backup).start()) {
+        try (RaftNode<Integer> node =
+                onlyMember(empty, folder.resolve("second")).initialState(backup).start()) {
             Answers.requireEqual("the restored size", node.read(empty::size).join(), bytes);
             endStep("started");
         }

@@ -42,8 +42,8 @@ final class TlsRoutes {
             // Java looks for a session to resume only if it knows the host and the port.
             IntFunction<GrpcConnection> full =
                     i -> client.connect(port, contexts.get(i).newHandler(ByteBufAllocator.DEFAULT), null);
-            IntFunction<GrpcConnection> resuming = i -> client.connect(
-                    port, contexts.get(i).newHandler(ByteBufAllocator.DEFAULT, "127.0.0.1", port), null);
+            IntFunction<GrpcConnection> resuming = i ->
+                    client.connect(port, contexts.get(i).newHandler(ByteBufAllocator.DEFAULT, "127.0.0.1", port), null);
             addConnections(rows, cluster, "with mTLS, full handshake", full);
             addConnections(rows, cluster, "with mTLS, client offers to resume", resuming);
             addConnections(rows, cluster, "without TLS", _ -> client.connect(plainPort, null, null));
@@ -66,11 +66,14 @@ final class TlsRoutes {
             RouteRows rows, EtcdCluster cluster, String kind, IntFunction<GrpcConnection> connect) {
         ClosedLoop.Target getOnce = (client, _) -> {
             GrpcConnection connection = connect.apply(client);
-            return new CheckedCalls(connection).get(EtcdClient.key(0), Load.SMALL).thenRun(connection::disconnect);
+            return new CheckedCalls(connection)
+                    .get(EtcdClient.key(0), Load.SMALL)
+                    .thenRun(connection::disconnect);
         };
         rows.add((time, out) -> {
             Duration before = cluster.processes().cpuTime();
-            Latencies.Summary result = ClosedLoop.timed(getOnce, CONNECTING_CLIENTS, time).await();
+            Latencies.Summary result =
+                    ClosedLoop.timed(getOnce, CONNECTING_CLIENTS, time).await();
             double micros = cluster.processes().cpuTime().minus(before).toNanos() / 1e3;
             String row = "new connection and one get, " + kind;
             out.higher(row, "per second", result.perSecond());
@@ -107,7 +110,9 @@ final class TlsRoutes {
 
     private static SslContext clientContext(Path certs) throws IOException {
         return SslContextBuilder.forClient()
-                .keyManager(certs.resolve("user.crt").toFile(), certs.resolve("user.key").toFile())
+                .keyManager(
+                        certs.resolve("user.crt").toFile(),
+                        certs.resolve("user.key").toFile())
                 .trustManager(certs.resolve("ca.crt").toFile())
                 // A client that does not resume has no host name to compare. It still verifies the signature of the CA.
                 .endpointIdentificationAlgorithm(null)

@@ -19,8 +19,8 @@ final class WatchProgress {
     }
 
     /**
-     * Returns a result that completes when each watch has this many further messages. A message is the confirmation
-     * or an event. Call this before the requests that cause them, and after the previous result has completed.
+     * Returns a result that completes when each watch has this many further messages. A message is the confirmation or
+     * an event. Call this before the requests that cause them, and after the previous result has completed.
      */
     synchronized CompletableFuture<?> expect(int messages) {
         expected += (long) messages * versions.length;

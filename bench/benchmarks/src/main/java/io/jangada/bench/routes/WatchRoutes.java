@@ -40,7 +40,9 @@ final class WatchRoutes {
             rows.rate("32 puts in a row, until one watch has them", 1, (_, _) -> single.put(BURST));
             rows.add((time, out) -> {
                 ClosedLoop crowd = ClosedLoop.timed((_, _) -> crowded.put(1), 1, time);
-                Histogram nanos = ClosedLoop.timed((_, _) -> single.put(1), 1, time).await().nanos();
+                Histogram nanos = ClosedLoop.timed((_, _) -> single.put(1), 1, time)
+                        .await()
+                        .nanos();
                 crowd.await();
                 String row = "one put, until its watch has it, beside a crowded key";
                 out.lower(row, "ms, mean", nanos.getMean() / 1e6);
@@ -55,7 +57,8 @@ final class WatchRoutes {
         ByteString key = ByteString.copyFromUtf8("history");
         CheckedCalls calls = new CheckedCalls(leader);
         long first = calls.put(key, Load.SMALL).join();
-        ClosedLoop.counted((_, _) -> calls.put(key, Load.SMALL), 256, HISTORY - 1).await();
+        ClosedLoop.counted((_, _) -> calls.put(key, Load.SMALL), 256, HISTORY - 1)
+                .await();
         rows.times(laps -> {
             WatchProgress progress = new WatchProgress(1);
             CompletableFuture<?> replayed = progress.expect(1 + HISTORY);
@@ -78,7 +81,10 @@ final class WatchRoutes {
 
     private static WatchRequest create(ByteString key, int id, long revision) {
         return WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key).setWatchId(id).setStartRevision(revision))
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(key)
+                        .setWatchId(id)
+                        .setStartRevision(revision))
                 .build();
     }
 

@@ -136,7 +136,8 @@ public final class Bench implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(cleaner);
         for (Workload load : loads) {
             List<Contender> turns = new ArrayList<>(systems);
-            turns.removeIf(system -> system.kind() != Kind.JANGADA && !load.others().contains(system.kind()));
+            turns.removeIf(
+                    system -> system.kind() != Kind.JANGADA && !load.others().contains(system.kind()));
             for (int round = 1; round <= rounds; round++) {
                 for (Contender system : turns) {
                     run(load, system, round);
@@ -171,7 +172,8 @@ public final class Bench implements Callable<Integer> {
             }
             values.forEach((row, value) -> report.add(row, system.kind(), round, value));
         } catch (IOException | RuntimeException e) {
-            failures.add("* " + title + " has failed: " + e.toString().lines().findFirst().orElseThrow());
+            failures.add("* " + title + " has failed: "
+                    + e.toString().lines().findFirst().orElseThrow());
             e.printStackTrace(progress);
             progress.flush();
         }

@@ -43,7 +43,8 @@ public record Contender(Kind kind, Path checkout) {
     /** Returns the {@code bin/etcd} of the checkout, or the installed etcd. */
     public ServerProgram server() {
         return isJangada()
-                ? new ServerProgram(kind.toString(), checkout.resolve("bin/etcd").toString(), "")
+                ? new ServerProgram(
+                        kind.toString(), checkout.resolve("bin/etcd").toString(), "")
                 : ServerProgram.etcd();
     }
 

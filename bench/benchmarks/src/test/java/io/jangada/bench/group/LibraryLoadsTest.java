@@ -24,8 +24,8 @@ final class LibraryLoadsTest {
     void killedFollowerRestartsWithAllCommands(@TempDir Path folder) throws Exception {
         try (Cluster cluster = Cluster.start(Cluster.rawNode(SYSTEM), folder)) {
             MeasuredProcess follower = cluster.followers().get(0);
-            long commands = Load.Result.of(follower.ask("load " + Load.counted(8, 16)))
-                    .operations();
+            long commands =
+                    Load.Result.of(follower.ask("load " + Load.counted(8, 16))).operations();
             long pid = follower.handle().pid();
 
             follower.kill();

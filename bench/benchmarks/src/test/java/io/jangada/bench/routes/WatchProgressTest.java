@@ -14,8 +14,10 @@ final class WatchProgressTest {
     void completesOnlyWhenEachWatchHasEachEvent() {
         WatchProgress progress = new WatchProgress(2);
         CompletableFuture<?> delivered = progress.expect(2);
-        progress.accept(WatchResponse.newBuilder().setWatchId(1).setCreated(true).build());
-        progress.accept(WatchResponse.newBuilder().setWatchId(2).setCreated(true).build());
+        progress.accept(
+                WatchResponse.newBuilder().setWatchId(1).setCreated(true).build());
+        progress.accept(
+                WatchResponse.newBuilder().setWatchId(2).setCreated(true).build());
         progress.accept(event(1, 1));
 
         assertThatThrownBy(() -> progress.accept(event(1, 1))).hasMessageContaining("is 1 instead of 2");

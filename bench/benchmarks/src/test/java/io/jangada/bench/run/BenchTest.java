@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.jangada.Jangada;
 import io.jangada.bench.BenchFolder;
 import io.jangada.bench.run.Contender.Kind;
 import java.io.IOException;
@@ -46,8 +45,8 @@ final class BenchTest {
         assumeFalse(OS.WINDOWS.isCurrentOs(), "needs SIGTERM");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classes = System.getProperty("java.class.path");
-        Process benchmark = new ProcessBuilder(java, "-cp", classes, Waiting.class.getName(), "--folder=" + folder)
-                .start();
+        Process benchmark =
+                new ProcessBuilder(java, "-cp", classes, Waiting.class.getName(), "--folder=" + folder).start();
         long id = Long.parseLong(benchmark.inputReader().lines().findFirst().orElseThrow());
         ProcessHandle server = ProcessHandle.of(id).orElseThrow();
         try {
@@ -62,7 +61,8 @@ final class BenchTest {
 
     @Test
     void systemsTakeTurnsInTheLoadsThatTheySupport() throws IOException {
-        Files.createFile(Files.createDirectories(folder.resolve("bench/others/target")).resolve("jangada-1.jar"));
+        Files.createFile(
+                Files.createDirectories(folder.resolve("bench/others/target")).resolve("jangada-1.jar"));
         System.setProperty("jangada.bench.root", folder.toString());
         try {
             assertThat(run("short", "--compare=jraft", "--rounds=2")).isZero();

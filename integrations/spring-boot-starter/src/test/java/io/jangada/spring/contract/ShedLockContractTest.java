@@ -23,8 +23,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The promises of {@code docs/library/spring-boot.md} for ShedLock. The tests share one application, and use
- * different names.
+ * The promises of {@code docs/library/spring-boot.md} for ShedLock. The tests share one application, and use different
+ * names.
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

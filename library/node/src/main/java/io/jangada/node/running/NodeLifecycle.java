@@ -25,7 +25,6 @@ public final class NodeLifecycle<R> {
     /** Loaded classes serve all nodes, so only the first one starts a {@link Rehearsal}. */
     private static final AtomicBoolean REHEARSED = new AtomicBoolean();
 
-
     private final NodeParts<R> parts;
     /** Runs the loop, unless a pool does. */
     private final Rounds rounds;

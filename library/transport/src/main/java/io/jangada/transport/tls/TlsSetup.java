@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the TLS engines and sockets of one port or client, from its current credentials. They use TLS 1.3. If files
- * name the authorities, each connection gets a new context, so that no resumed session skips a check. The exception
- * is {@link #resumingServerEngines}. Thread-safe.
+ * name the authorities, each connection gets a new context, so that no resumed session skips a check. The exception is
+ * {@link #resumingServerEngines}. Thread-safe.
  */
 public final class TlsSetup implements AutoCloseable {
     private static final String[] PROTOCOLS = {"TLSv1.3"};

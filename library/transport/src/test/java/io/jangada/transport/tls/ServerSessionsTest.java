@@ -153,13 +153,7 @@ class ServerSessionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "TLSv1.2, client",
-        "TLSv1.3, client",
-        "TLSv1.3, intermediate",
-        "TLSv1.3, authority",
-        "TLSv1.3, server"
-    })
+    @CsvSource({"TLSv1.2, client", "TLSv1.3, client", "TLSv1.3, intermediate", "TLSv1.3, authority", "TLSv1.3, server"})
     void anExpiryLeadsToANewCheck(String version, String expiring) throws Exception {
         authority = authority("authority", expiring.equals("authority") ? HOUR : DAY);
         server = authority.issue(profile("server", expiring.equals("server") ? HOUR : DAY));

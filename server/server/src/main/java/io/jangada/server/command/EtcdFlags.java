@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of etcd 3.4 to 3.7 that are not settings of this server. docs/server/moving-from-etcd.md lists the
- * same rules.
+ * The flags of etcd 3.4 to 3.7 that are not settings of this server. docs/server/moving-from-etcd.md lists the same
+ * rules.
  */
 final class EtcdFlags {
     /** Many flags had this prefix in earlier versions of etcd. */

@@ -92,7 +92,10 @@ final class BoltWriter {
     }
 
     private byte[] emptyPage(long number, short type) {
-        return BoltLayout.wrap(new byte[pageBytes]).putLong(number).putShort(type).array();
+        return BoltLayout.wrap(new byte[pageBytes])
+                .putLong(number)
+                .putShort(type)
+                .array();
     }
 
     /** Returns the root page of the file. */

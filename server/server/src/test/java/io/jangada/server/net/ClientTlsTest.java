@@ -419,7 +419,8 @@ class ClientTlsTest {
             try (ClientPort port = open(true, List.of(version))) {
                 for (String user : List.of("root", "guest")) {
                     SSLContext context = contextOf(certificateOf(user));
-                    long first = creationTimeOf(range(context, port).sslSession().orElseThrow());
+                    long first =
+                            creationTimeOf(range(context, port).sslSession().orElseThrow());
                     HttpResponse<byte[]> response = range(context, port);
                     assertThat(response.sslSession().orElseThrow().getCreationTime())
                             .isEqualTo(first);

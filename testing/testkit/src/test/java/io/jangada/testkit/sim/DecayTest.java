@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Simulates clusters whose disks are damaged while nodes are stopped. As long as one intact copy is left, no committed
- * entry is lost, every node starts, and every cluster comes to rest. {@code docs/internals/testing.md} explains how
- * to replay a seed.
+ * entry is lost, every node starts, and every cluster comes to rest. {@code docs/internals/testing.md} explains how to
+ * replay a seed.
  */
 class DecayTest {
     private static final int THREADS = 2;

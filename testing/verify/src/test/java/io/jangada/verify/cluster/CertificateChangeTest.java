@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/security.md}: only files
- * are replaced. Members and clients have separate copies of the files, as on separate machines.
+ * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/security.md}: only
+ * files are replaced. Members and clients have separate copies of the files, as on separate machines.
  */
 @Tag("slow")
 final class CertificateChangeTest {

@@ -97,7 +97,8 @@ final class LauncherTest {
                 find_archive "$3"; printf %s "$1" >"$archive"; [ -z "$2" ] || echo "$2" >"$archive.size"
                 find_archive "$3"; echo "${archive_options[0]:-none}"
                 """;
-        assertThat(run(List.of("bash", "-euc", check, script, content, size, kind)).output())
+        assertThat(run(List.of("bash", "-euc", check, script, content, size, kind))
+                        .output())
                 .startsWith(used ? "-XX:AOTCache=" : "none");
     }
 

@@ -257,7 +257,10 @@ final class EtcdData {
     private String leasesOf(String token) {
         try {
             var listed = LeaseGrpc.newBlockingStub(with(token)).leaseLeases(LeaseLeasesRequest.getDefaultInstance());
-            return listed.getLeasesList().stream().map(LeaseStatus::getID).toList().toString();
+            return listed.getLeasesList().stream()
+                    .map(LeaseStatus::getID)
+                    .toList()
+                    .toString();
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode().name();
         }

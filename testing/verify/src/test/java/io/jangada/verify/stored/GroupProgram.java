@@ -125,11 +125,10 @@ final class GroupProgram implements Program {
             return "result of " + new String(command, UTF_8);
         });
         StateMachine<?> wrapped = wrap(machine);
-        hasStoredOrder = wrapped instanceof LastingSessions lasting
-                && fixture.has("ordered")
-                && lasting.sessions.keepsOrder();
-        Jangada<?> node = fixture.alone(Jangada.builder(wrapped))
-                .directory(fixture.data().resolve("node"));
+        hasStoredOrder =
+                wrapped instanceof LastingSessions lasting && fixture.has("ordered") && lasting.sessions.keepsOrder();
+        Jangada<?> node =
+                fixture.alone(Jangada.builder(wrapped)).directory(fixture.data().resolve("node"));
         replicas.add(new Replica(
                 node.closeStateMachine(true).start(),
                 () -> machine.read(data -> List.copyOf(data.scan("", 100).values()))));
@@ -256,7 +255,8 @@ final class GroupProgram implements Program {
     private void damageLog() throws IOException {
         replicas.remove(2).node.close();
         try (Stream<Path> files = Files.list(fixture.data().resolve("n3"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".log")).toList()) {
                 Files.delete(file);
             }
         }

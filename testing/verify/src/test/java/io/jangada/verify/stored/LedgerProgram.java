@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated object with a migration, an index, keyed calls, repeating commands, jobs, and events that are set aside.
- * The first part has the classes in {@link Old}, and the tail has their migration. The fixtures contain the
- * names of these classes and of their fields. A backup is a folder of {@link ScheduledBackups}.
+ * The first part has the classes in {@link Old}, and the tail has their migration. The fixtures contain the names of
+ * these classes and of their fields. A backup is a folder of {@link ScheduledBackups}.
  */
 final class LedgerProgram implements Program {
     private static final Duration CENTURY = Duration.ofDays(36_500);
@@ -38,7 +38,7 @@ final class LedgerProgram implements Program {
 
     /** The calls of the commands, which are the same before and after the migration. */
     interface Book {
-        Map<String, ?> rows();
+        RowJob<?, ?, ?> job(String part);
 
         void open(String name, long amount);
 
@@ -52,8 +52,8 @@ final class LedgerProgram implements Program {
             final Table<String, Account> rows = new Table<>();
 
             @Override
-            public Map<String, ?> rows() {
-                return rows;
+            public Visit job(String part) {
+                return new Visit(part);
             }
 
             @Override
@@ -67,6 +67,13 @@ final class LedgerProgram implements Program {
             }
         }
 
+        record Visit(String part) implements Visiting<Ledger, Account> {
+            @Override
+            public Map<String, Account> rows(Ledger ledger) {
+                return ledger.rows;
+            }
+        }
+
         private Old() {}
     }
 
@@ -77,8 +84,8 @@ final class LedgerProgram implements Program {
         final TableIndex<Long, String, Account> byCents = accounts.unique(Account::cents);
 
         @Override
-        public Map<String, ?> rows() {
-            return accounts;
+        public Visit job(String part) {
+            return new Visit(part);
         }
 
         @Override
@@ -117,25 +124,28 @@ final class LedgerProgram implements Program {
             context.emit(new Opened(part));
             Instant first = Instant.parse("2200-01-01T00:00:00Z");
             context.every("repeat " + part, first, Duration.ofDays(7), new Open("late"));
-            context.forEachRow("job " + part, new Visit(part));
+            context.forEachRow("job " + part, book.job(part));
             return true;
         }
     }
 
     /** Fails at the second row, so it stays scheduled. A visit that runs again changes an amount. */
-    record Visit(String part) implements RowJob<Book, String, Object> {
-        @Override
-        @SuppressWarnings("unchecked") // The job only reads this table.
-        public Map<String, Object> rows(Book book) {
-            return (Map<String, Object>) book.rows();
-        }
+    interface Visiting<S extends Book, V> extends RowJob<S, String, V> {
+        String part();
 
         @Override
-        public void visit(Book book, String name, Object row, CommandContext context) {
+        default void visit(S book, String name, V row, CommandContext context) {
             if (!name.equals("first")) {
                 throw new IllegalStateException("The job stays at this row");
             }
-            new Open("visited " + part).applyTo(book, context);
+            new Open("visited " + part()).applyTo(book, context);
+        }
+    }
+
+    record Visit(String part) implements Visiting<Ledger, Account> {
+        @Override
+        public Map<String, Account> rows(Ledger ledger) {
+            return ledger.accounts;
         }
     }
 
@@ -149,11 +159,14 @@ final class LedgerProgram implements Program {
     private Replicated<? extends Book> start(boolean knowsAudits, boolean delivers) throws IOException {
         Replicated.Builder<? extends Book> builder = isMigrated
                 ? Replicated.transactional(Ledger::new)
+                        .commands(Visit.class)
                         .added("Account.active", true)
-                        .migration("cents", steps -> steps.rename("Ledger.rows", "accounts")
-                                .rename("Account.euros", "cents")
-                                .convert("Account.cents", Integer.class, euros -> euros * 100L))
-                : Replicated.transactional(Old.Ledger::new);
+                        .migration(
+                                "cents",
+                                steps -> steps.rename("Ledger.rows", "accounts")
+                                        .rename("Account.euros", "cents")
+                                        .convert("Account.cents", Integer.class, euros -> euros * 100L))
+                : Replicated.transactional(Old.Ledger::new).commands(Old.Visit.class);
         if (knowsAudits) {
             builder.onEvent(Audited.class, LedgerProgram::refuse);
         }
@@ -161,7 +174,7 @@ final class LedgerProgram implements Program {
         if (Files.exists(fixture.backup()) && !Files.exists(latest)) {
             ScheduledBackups.downloadLatest(fixture.backup().toString(), latest);
         }
-        return builder.commands(Open.class, Plan.class, Visit.class)
+        return builder.commands(Open.class, Plan.class)
                 .onEvent(Opened.class, LedgerProgram::refuse)
                 .deliverEventsWhile(() -> delivers)
                 .keyLifetime(CENTURY)
@@ -231,7 +244,8 @@ final class LedgerProgram implements Program {
         List<String> content = new ArrayList<>();
         for (String part : List.of("start", "tail")) {
             content.add("key " + part + ": " + repeatCall(part));
-            ScheduledCommand repeated = ledger.scheduled("repeat " + part).join().orElseThrow();
+            ScheduledCommand repeated =
+                    ledger.scheduled("repeat " + part).join().orElseThrow();
             content.add(List.of(repeated.name(), repeated.type(), repeated.due(), repeated.period())
                     .toString());
             ScheduledCommand job = ledger.scheduled("job " + part).join().orElseThrow();

@@ -47,7 +47,8 @@ final class SecretFiles {
                                 List.of("127.0.0.1:" + server.address().getPort()), ResultCodec.TEXT)
                         .secret(fixture.folder().resolve("client.secret"))
                         .connect()) {
-            byte[] answer = client.read("the client is accepted".getBytes(UTF_8)).join();
+            byte[] answer =
+                    client.read("the client is accepted".getBytes(UTF_8)).join();
             content.add(new String(answer, UTF_8));
         }
         return content;
