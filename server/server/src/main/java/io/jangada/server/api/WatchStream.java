@@ -55,6 +55,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** A larger batch takes too long to read and encode on the event loop. */
     private static final long RECENT_BYTES = 2 << 20;
 
+    /** After these, the client gets its events, and requests that have arrived come before the other watches. */
+    private static final int DELIVERIES_PER_TURN = 256;
+
     private final WatchService service;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
@@ -230,10 +233,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void deliverQueued() {
         awaitsTurn = false;
         Rebuild rebuild = service.backend().rebuild();
+        int deliveries = 0;
         try {
             // Requests that have arrived between two fragments come before the next response.
             for (updateReceiving(); isReadyWith(rebuild) && !queue.isEmpty() && !delivering; updateReceiving()) {
-                if (!call().turns().hasTime()) {
+                if (!call().turns().hasTime() || deliveries++ == DELIVERIES_PER_TURN) {
+                    call().turns().end();
                     ready();
                     return;
                 }

@@ -28,6 +28,11 @@ public final class Turns {
         return eventLoop.ticker().nanoTime() - endNanos < 0;
     }
 
+    /** Uses up the time of the current turn, so that the event loop looks at its sockets before the next task. */
+    public void end() {
+        endNanos = eventLoop.ticker().nanoTime();
+    }
+
     /** Runs a task after the waiting ones, but not before this method returns. */
     public void add(Runnable task) {
         tasks.add(task);
