@@ -18,6 +18,7 @@ import io.jangada.storage.NodeFolder;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportTiming;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,6 +102,21 @@ class SecondGroupTest {
             rig.start(node).propose(new byte[1]).join();
             assertThat(System.nanoTime() - startNanos).isGreaterThan(2 * timing.backoffMaxNanos());
         }
+    }
+
+    /** The peers of a container resolve its name only after its start, and keep a failed lookup for some time. */
+    @ParameterizedTest
+    @CsvSource({"member-1.invalid", "192.0.2.1"})
+    void anOnlyVoterOnANetworkWaitsForAnAttemptThatHangs(String host) throws Exception {
+        TransportTiming timing = TransportTiming.ofMillis(2_000, 20, 30, 5_000);
+        InetSocketAddress own = InetSocketAddress.createUnresolved(host, 7000);
+        long startNanos = System.nanoTime();
+        Jangada<String> node = single(1)
+                .insecure()
+                .transport(
+                        config -> TcpTransport.start(config.withTiming(timing).withAdvertised(own)));
+        rig.start(node).propose(new byte[1]).join();
+        assertThat(System.nanoTime() - startNanos).isGreaterThan(timing.handshakeTimeoutNanos());
     }
 
     @Test

@@ -139,13 +139,19 @@ public final class TcpTransport implements Transport {
 
     /**
      * Reports the {@link System#nanoTime} by which a running peer has connected to this node and got a connection back.
-     * The first report allows for the longest pause between two attempts, and a third of it for the network. If a
-     * connection arrives, a second report on a network thread adds time for the handshakes and for further peers.
+     * The first report allows for the longest pause between two attempts. If a connection arrives, a second report on a
+     * network thread adds time for the handshakes and for further peers.
      */
     public void reportReachedBy(LongConsumer nanos) {
-        long pauseNanos = context.config().timing().backoffMaxNanos();
-        nanos.accept(startNanos + pauseNanos + pauseNanos / 3);
-        incoming.firstConnection().thenRun(() -> nanos.accept(System.nanoTime() + 2 * pauseNanos));
+        TransportTiming timing = context.config().timing();
+        long pauseNanos = timing.backoffMaxNanos();
+        // On a network, the previous attempt can hang, and the lookup of a name can fail until after this start.
+        long attemptNanos = context.config().isReachedLocally() ? pauseNanos / 3 : timing.handshakeTimeoutNanos();
+        long waitNanos = pauseNanos + attemptNanos;
+        nanos.accept(startNanos + waitNanos);
+        incoming.firstConnection()
+                .thenRun(() -> nanos.accept(
+                        startNanos + Math.max(waitNanos, System.nanoTime() - startNanos + 2 * pauseNanos)));
     }
 
     @Override

@@ -4,7 +4,10 @@ import io.jangada.api.ClusterId;
 import io.jangada.api.Protection;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Greeting;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -166,13 +169,25 @@ public record TransportConfig(
         }
     }
 
+    private InetSocketAddress ownAddress() {
+        return advertised == null ? peers.getOrDefault(self, listen) : advertised;
+    }
+
+    /** Returns whether peers reach this node without a network and without a name server. */
+    boolean isReachedLocally() {
+        InetSocketAddress address = ownAddress();
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.getHostString());
+        return SocketPath.of(address) != null
+                || (literal == null ? address.getHostString().equals("localhost") : literal.isLoopbackAddress());
+    }
+
     /**
      * Returns the address that this node reports to its peers; empty if it is too long for a greeting.
      *
      * @param local the address on which this node listens
      */
     String addressForPeers(InetSocketAddress local) {
-        InetSocketAddress address = advertised == null ? peers.getOrDefault(self, listen) : advertised;
+        InetSocketAddress address = ownAddress();
         String text = AddressText.of(address, address.getPort() == 0 ? local.getPort() : address.getPort());
         return text.getBytes(StandardCharsets.UTF_8).length <= Greeting.MAX_ADDRESS_BYTES ? text : "";
     }
