@@ -165,6 +165,16 @@ class FoundingTest {
     }
 
     @Test
+    void aLaterDelayReplacesTheFirstOne() {
+        LocalNode<String> node = restartOneAsOnlyVoter();
+        node.delayFounding(group.nowNanos + 600 * Group.MILLISECOND);
+        group.pass(590);
+        assertThat(node.status().raft().term()).isZero();
+        group.pass(20);
+        assertThat(node.status().raft().leads()).isTrue();
+    }
+
+    @Test
     void anErasedOnlyVoterIsRejectedByMembersThatJoinedLater() {
         LocalNode<String> node = restartOneAsOnlyVoter();
         group.receiver(ONE).peerDisowned(TWO);

@@ -18,6 +18,7 @@ import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -27,6 +28,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -65,6 +68,26 @@ class TcpTransportTest {
             Recorder later = new Recorder();
             transport.register(new GroupId(9), later);
             assertThat(later.failure).isDone();
+        }
+    }
+
+    @Test
+    void peersGetTimeToConnectFromTheStartAndAgainFromTheFirstConnection() throws Exception {
+        // The pause is much longer than a start, which would otherwise hide a delay that is too short.
+        TransportTiming timing = TransportTiming.ofMillis(3_000, 20, 600_000, 5_000);
+        long pauseNanos = timing.backoffMaxNanos();
+        BlockingQueue<Long> reports = new LinkedBlockingQueue<>();
+        long startNanos = System.nanoTime();
+        try (TcpTransport transport = TcpTransport.start(
+                        Net.config(N1, Net.freeAddresses(N1)).withTiming(timing));
+                Socket peer = new Socket()) {
+            transport.reportReachedBy(reports::add);
+            assertThat(reports.remove() - startNanos).isGreaterThanOrEqualTo(pauseNanos + pauseNanos / 3);
+            assertThat(reports).isEmpty();
+
+            long connectNanos = System.nanoTime();
+            peer.connect(transport.localAddress());
+            assertThat(reports.take() - connectNanos).isGreaterThanOrEqualTo(2 * pauseNanos);
         }
     }
 
