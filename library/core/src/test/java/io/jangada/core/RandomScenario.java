@@ -1,8 +1,10 @@
 package io.jangada.core;
 
 import io.jangada.core.harness.CoreNode;
+import io.jangada.core.harness.LogImage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
 import io.jangada.core.scenario.CommandList;
 import io.jangada.core.scenario.Commands;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>each read sees every command that any node had applied when the read began;
+ *   <li>the durable log of a member equals that of a leader up to the match index;
  *   <li>no new leader commits while a lease of an earlier one is valid;
  *   <li>the repaired group has one leader, no joint membership, and the same state on every member.
  * </ul>
@@ -75,6 +78,7 @@ final class RandomScenario {
         script.add(command);
         String events = String.join("\n", commands.run(command));
         checkReads(events);
+        checkMatchIndexes();
         return events;
     }
 
@@ -227,6 +231,27 @@ final class RandomScenario {
                 long until = now + Long.parseLong(read.group(4)) * 1_000_000;
                 leases.add(new Lease(until, index, node.raft().status().term()));
             }
+        }
+    }
+
+    /** A heartbeat commits a follower's entries up to its match index, without comparing the logs. */
+    private void checkMatchIndexes() {
+        for (CoreNode leader : commands.group().nodes()) {
+            if (!leader.isDown() && leader.status().leads()) {
+                leader.raft().progress(leader.now()).forEach(peer -> checkMatchIndex(leader, peer));
+            }
+        }
+    }
+
+    private void checkMatchIndex(CoreNode leader, PeerProgress peer) {
+        CoreNode member = commands.group().node(peer.node().value());
+        LogImage disk = member.disk();
+        long index = peer.matchIndex();
+        // A later leader can have replaced the entries.
+        if (member.status().term() <= leader.status().term() && index > disk.baseIndex()) {
+            require(
+                    disk.has(index) && (!leader.log().has(index) || leader.log().termAt(index) == disk.termAt(index)),
+                    "node " + member.id() + " lacks the entry at its match index " + index + " of " + leader.id());
         }
     }
 
