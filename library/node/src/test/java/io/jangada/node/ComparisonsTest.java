@@ -408,6 +408,40 @@ class ComparisonsTest {
         assertThat(count(3).count).isEqualTo(count(1).count);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0xab, 0xfedc_ba98_7654_3210L})
+    void aDisputeWithAnyIdSurvivesARestart(long other) {
+        start(1, 0);
+        group.addFolder(NodeId.of(1));
+        restart(1, 1);
+        group.pass(3_000);
+        addLearner(other, 1);
+        group.pass(1_000);
+        count(other).count++;
+        assertThat(compare(1).decided()).isFalse();
+
+        group.cutOff.add(NodeId.of(other));
+        restart(1, 1);
+        group.pass(1_000);
+
+        assertThat(status(1).isSuspect(NodeId.of(1))).isTrue();
+        assertThat(status(1).isSuspect(NodeId.of(other))).isTrue();
+    }
+
+    /** A node can crash after the removal of a member and before it has deleted the file. */
+    @Test
+    void aStoredDisputeWithAFormerMemberEndsAtTheStart() {
+        start(3, 0);
+        Set<String> files = group.addFolder(NodeId.of(1));
+        files.add("DISPUTED-4");
+        group.cutOff.add(NodeId.of(1));
+        restart(1, 1);
+        group.pass(1_000);
+
+        assertThat(status(1).isSuspect(NodeId.of(1))).isFalse();
+        assertThat(files).doesNotContain("DISPUTED-4");
+    }
+
     /** A leader that still loads its state does not know yet that it has digests. */
     @Test
     void aStoredDisputeHoldsTheSnapshotOfALeaderWithoutDigests() {
