@@ -82,7 +82,7 @@ final class WatchModel {
         if (waiting && checked > 0 && published) {
             assertThat(called).as(name + ": the listener was called").isTrue();
         }
-        waiting = checked == 0;
+        waiting = checked == 0 || watch.isWaiting();
         if (waiting) {
             called.set(false);
             if (published) {

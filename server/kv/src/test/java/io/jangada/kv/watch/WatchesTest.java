@@ -137,6 +137,22 @@ class WatchesTest {
     }
 
     @Test
+    void aWatchDoesNotWaitInsideARevisionThatExceedsABatch() {
+        for (int i = 0; i < 3_000; i++) {
+            apply(put("k" + i, 1));
+        }
+        Watch watch = watches.open(Bytes.of("k"), ALL, 0, false, calls::incrementAndGet);
+        apply(new DeleteRangeRequest(Bytes.of("k"), ALL, false));
+
+        int first = watch.pollPart(Long.MAX_VALUE).events().size();
+
+        assertThat(first).isLessThan(3_000);
+        assertThat(watch.isWaiting()).isFalse();
+        assertThat(watch.pollPart(Long.MAX_VALUE).events()).hasSize(3_000 - first);
+        assertThat(watch.isWaiting()).isTrue();
+    }
+
+    @Test
     void aWatchThatHasDeliveredAllChangesNeedsNoFurtherPoll() {
         Watch watch = watch("a", 0);
         apply(put("a", 1));
