@@ -30,6 +30,8 @@ final class KvLoad {
     /** The members that have answered a linearizable read after the last lease had ended. */
     private final Set<KvMember> upToDate = new LinkedHashSet<>();
 
+    private final EqualWatches equalWatches = new EqualWatches();
+
     private long finalRevision;
 
     KvLoad(KvCluster cluster) {
@@ -83,6 +85,12 @@ final class KvLoad {
         clients.stop();
         others.forEach(ServiceClient::stop);
         readEverywhere();
+        if (chance.chance(0.25)) {
+            KvMember member = cluster.pick();
+            equalWatches.start(
+                    new SimConnection(member, cluster, SimCall.ROOT, 0),
+                    member.store().revision() + 1);
+        }
     }
 
     /** Sends a linearizable read to each member, and repeats this. */
@@ -117,7 +125,9 @@ final class KvLoad {
         List<KvWatcher> late = watchers.stream()
                 .filter(watcher -> watcher.ending().isEmpty() && watcher.lastRevision() < finalRevision)
                 .toList();
-        return late.isEmpty() ? "" : late.size() + " watchers have not received revision " + finalRevision;
+        return late.isEmpty()
+                ? equalWatches.reasonToWait()
+                : late.size() + " watchers have not received revision " + finalRevision;
     }
 
     /** Returns a sentence for each watch that an error has ended. */
