@@ -1,5 +1,6 @@
 package io.jangada.verify.history;
 
+import io.jangada.core.RaftStatus;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -66,7 +67,10 @@ final class Overwriters extends ServiceClient {
             }
             call(member, SimCall.ROOT, 10 * cluster.timeoutNanos(), KVGrpc.getTxnMethod(), overwrite(), reply -> {
                 judge(reply);
-                cluster.require(!reply.says("too many requests"), "WritesFit", reply::toString);
+                // On a removed member, unanswered commands keep their share of the index until they time out.
+                RaftStatus raft = member.node().status().raft();
+                boolean removed = !raft.currentMembership().isMember(raft.self());
+                cluster.require(removed || !reply.says("too many requests"), "WritesFit", reply::toString);
                 lastWritesLeft -= lastWritesLeft > 0 ? 1 : 0;
                 writeAfterHealing();
             });
