@@ -57,7 +57,7 @@ class GateTest {
                 new Class<?>[] {IncomingCall.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "channel" -> channel;
-                    case "requiresLeader" -> false;
+                    case "requiresLeader", "isForwarded" -> false;
                     default -> null;
                 });
         return gate.errorFor(call, KVGrpc.getPutMethod(), PutRequest.getDefaultInstance());
