@@ -78,8 +78,8 @@ class TcpTransportTest {
         long pauseNanos = timing.backoffMaxNanos();
         BlockingQueue<Long> reports = new LinkedBlockingQueue<>();
         long startNanos = System.nanoTime();
-        try (TcpTransport transport = TcpTransport.start(
-                        Net.config(N1, Net.freeAddresses(N1)).withTiming(timing));
+        try (TcpTransport transport =
+                        TcpTransport.start(Net.config(N1, Net.freeAddresses(N1)).withTiming(timing));
                 Socket peer = new Socket()) {
             transport.reportReachedBy(reports::add);
             assertThat(reports.remove() - startNanos).isGreaterThanOrEqualTo(pauseNanos + pauseNanos / 3);
