@@ -108,6 +108,19 @@ class MembershipGroupTest {
     }
 
     @Test
+    void aNewLeaderWaitsForASlowVoterBeforeItCallsAChangeDangerous() {
+        CoreGroup group = new CoreGroup(3, Limits.DEFAULT);
+        group.lose(message -> message.from().equals(id(3)));
+        CoreNode leader = group.elect(1);
+        group.change(leader, new MembershipStep.Remove(id(2)));
+        group.pass(2_000);
+        group.change(leader, new MembershipStep.Remove(id(2)));
+        assertThat(leader.changesRefused())
+                .extracting(refused -> refused.reason())
+                .containsExactly(ChangeRefusal.NO_QUORUM, ChangeRefusal.WOULD_LOSE_QUORUM);
+    }
+
+    @Test
     void rejectsASecondChangeAndOneThatWouldStopTheGroup() {
         CoreGroup group = new CoreGroup(3, Limits.DEFAULT);
         CoreNode leader = group.elect(1);

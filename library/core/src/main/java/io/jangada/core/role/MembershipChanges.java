@@ -151,7 +151,12 @@ final class MembershipChanges {
                 return ChangeRefusal.LEARNER_BEHIND;
             }
         }
-        return next.isJoint() && !staysAvailable(next) ? ChangeRefusal.WOULD_LOSE_QUORUM : null;
+        if (!next.isJoint() || staysAvailable(next)) {
+            return null;
+        }
+        // The voters get an election timeout for their first answer. Until then, the node repeats the change.
+        boolean awaitsAnswers = !hasLiveMajority(next) && Quorum.isMajority(next.leaveJoint(), this::mayBeLive);
+        return awaitsAnswers ? ChangeRefusal.NO_QUORUM : ChangeRefusal.WOULD_LOSE_QUORUM;
     }
 
     private boolean isReady(NodeId learner) {
@@ -197,9 +202,12 @@ final class MembershipChanges {
     }
 
     private boolean isLive(NodeId node) {
-        return rounds.hasAnswered(node)
-                && rounds.unheardForNanos(node, context.now())
-                        < context.config.timing().electionTimeoutMaxNanos();
+        return rounds.hasAnswered(node) && mayBeLive(node);
+    }
+
+    private boolean mayBeLive(NodeId node) {
+        return rounds.unheardForNanos(node, context.now())
+                < context.config.timing().electionTimeoutMaxNanos();
     }
 
     /** Called when the commit index has risen. Ends a committed joint membership, even if another leader started it. */
