@@ -45,7 +45,7 @@ def navigation(entry):
     if TASKS not in index:
         return navigation([entry + name for name in names])
     menu = [entry + "README.md"]
-    for task, links in re.findall(r"^\| (.+?) \| (.+)", index.split(TASKS)[1], re.M):
+    for task, links in re.findall(r"^\| (.+?) \| (.+)", index.split(TASKS)[1].split("\n\n")[0], re.M):
         pages = [entry + name for name in names if "(" + name in links]
         menu.append({task: pages if len(pages) > 1 else pages[0]})
     return navigation(menu)
