@@ -219,6 +219,12 @@ final class GroupProgram implements Program {
             await(() -> Files.exists(fixture.data().resolve("n3/OUTVOTED")));
             wrong.node.close();
         }
+        if (fixture.has("disputed")) {
+            machines.get(1).digest = 1;
+            machines.get(2).digest = 2;
+            first.node.compareStates(Fixture.LIMIT).join();
+            await(() -> disputes() == 6);
+        }
         if (fixture.has("damaged")) {
             damageLog();
         }
@@ -264,6 +270,14 @@ final class GroupProgram implements Program {
         await(() -> replicas.get(2).node.status().ready());
     }
 
+    private long disputes() {
+        return ADDRESSES.stream()
+                .flatMap(address -> Stream.of(
+                        fixture.data().resolve(address.substring(0, 2)).toFile().list()))
+                .filter(name -> name.startsWith("DISPUTED-"))
+                .count();
+    }
+
     private List<Replica> groups() {
         return host == null ? replicas.subList(0, 1) : replicas;
     }
@@ -300,6 +314,10 @@ final class GroupProgram implements Program {
         }
         if (host == null && replicas.stream().map(Replica::lines).distinct().count() > 1) {
             content.add("The members differ");
+        }
+        if (fixture.has("disputed") && !fixture.isBeingWritten()) {
+            // The digests are equal after a start, so a release that reads the marker files deletes them.
+            await(() -> disputes() == 0);
         }
         if (store != null && fixture.has("ordered")) {
             content.add("stored order " + hasStoredOrder);

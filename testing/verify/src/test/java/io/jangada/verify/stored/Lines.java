@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Lines implements StateMachine<String> {
     final List<String> lines = new ArrayList<>();
     int restoresUntilKill;
+    volatile byte digest;
     private final Fixture fixture;
     private @Nullable Timers timers;
 
@@ -79,6 +80,9 @@ final class Lines implements StateMachine<String> {
 
     @Override
     public Optional<StateSnapshot> stateForDigest() {
+        if (fixture.has("disputed")) {
+            return Optional.of(StateSnapshot.of(new byte[] {digest}));
+        }
         return fixture.has("outvoted") ? snapshot() : Optional.empty();
     }
 
