@@ -56,7 +56,7 @@
     <jangada.published.versions>remove</jangada.published.versions>
 
     <!-- Only in tests: a client with another implementation of HTTP/2. -->
-    <armeria.version>1.43.1</armeria.version>
+    <armeria.version>1.44.0</armeria.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -75,7 +75,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <nullaway.version>0.14.4</nullaway.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -92,7 +92,7 @@
     <spring-security.version>7.2.1</spring-security.version>
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
     <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->
