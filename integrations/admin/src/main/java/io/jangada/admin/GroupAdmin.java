@@ -216,10 +216,7 @@ public final class GroupAdmin {
 
     /** Writes a backup with every acknowledged command to a new file, which is verified and durable. */
     public void download(GroupId group, Path file) {
-        download(
-                Request.of(Action.DOWNLOAD, group),
-                file,
-                survey -> survey.holders().get(0));
+        download(Request.of(Action.DOWNLOAD, group), file, GroupSurvey::contact);
     }
 
     /**
@@ -265,7 +262,7 @@ public final class GroupAdmin {
             survey.askGroup(Request.of(Action.CHECK_ROLLBACK, group));
             Request request =
                     Request.of(Action.RESTORE, group, List.of(), bytes).with(same);
-            String leader = survey.holders().get(0).endpoint();
+            String leader = survey.contact().endpoint();
             return () -> SafeText.escape(
                             calls.call(leader, request, backup, nothing -> {}).as(String.class)) + " at " + leader;
         });

@@ -150,13 +150,8 @@ record GroupSurvey(
         };
     }
 
-    /** Sends a call to the leader, or else to the replica that most likely reaches it. */
-    AdminWire.Reply askGroup(Request request) {
-        return calls.call(holders().get(0).endpoint(), request);
-    }
-
-    /** Returns the committed members. Never decides between unrelated groups with one id. */
-    MembershipAt members() {
+    /** Returns the leader, or else the replica that most likely reaches it. Never decides between unrelated groups. */
+    HostReport contact() {
         ReplicaCheck.unrelated(
                         group,
                         holders().stream()
@@ -165,6 +160,15 @@ record GroupSurvey(
                 .ifPresent(problem -> {
                     throw problem;
                 });
+        return holders().getFirst();
+    }
+
+    AdminWire.Reply askGroup(Request request) {
+        return calls.call(contact().endpoint(), request);
+    }
+
+    /** Returns the committed members. */
+    MembershipAt members() {
         return askGroup(Request.of(Action.MEMBERS, group)).as(MembershipAt.class);
     }
 

@@ -85,8 +85,8 @@ final class ReplicaCheck {
         return identities <= 1
                 ? Optional.empty()
                 : Optional.of(new AdminException(
-                        "The hosts have unrelated groups with the id " + group
-                                + ". Remove the wrong one, with only the endpoints of its hosts",
+                        "The endpoints have unrelated groups with the id " + group + ". Correct the endpoints. If they"
+                                + " are right, remove the wrong group with only the endpoints of its hosts",
                         false));
     }
 

@@ -278,6 +278,9 @@ final class GroupAdminTest {
                             .join())
                     .hasCauseInstanceOf(RaftException.class);
             assertThatThrownBy(() -> hosts.admin().members(GROUP)).hasMessageContaining("unrelated groups");
+            assertThatThrownBy(() -> hosts.admin().download(GROUP, hosts.path("backup")))
+                    .hasMessageContaining("unrelated groups");
+            assertThatThrownBy(() -> hosts.admin().takeSnapshot(GROUP)).hasMessageContaining("unrelated groups");
         }
     }
 
