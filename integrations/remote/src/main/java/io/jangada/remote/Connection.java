@@ -162,8 +162,8 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     public final void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent failed && failed.cause() instanceof NotSslRecordException) {
             onPlainText();
-            end("it does not use TLS. Give both sides the secret or certificates, or call acceptPlainText() on this"
-                    + " side until they have them");
+            end("it does not use TLS. Check the port. Give both sides the secret or certificates, or call"
+                    + " acceptPlainText() on this side until they have them");
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             SSLSession session =
                     context.pipeline().get(SslHandler.class).engine().getSession();
