@@ -74,7 +74,7 @@ final class ClientConnection extends Connection {
         this.endpoint = endpoint;
         this.hello = client.forHosts()
                 ? new FrameBody.Hello(FrameType.HOST_VERSION, FrameType.HOST_VERSION, client.group())
-                : new FrameBody.Hello(FrameType.GROUP_VERSION, FrameType.GROUP_VERSION, client.group());
+                : new FrameBody.Hello(FrameType.GROUP_VERSION, FrameType.IDENTITY_VERSION, client.group());
     }
 
     @Override
@@ -208,6 +208,9 @@ final class ClientConnection extends Connection {
         if (message instanceof FrameBody.Welcome accepted) {
             if (accepted.version() < hello.lowestVersion() || accepted.version() > hello.highestVersion()) {
                 throw new ProtocolException("it chose the unknown protocol version " + accepted.version());
+            } else if (!client.forHosts() && accepted.node().isNone()) {
+                end(RemoteArguments.namesNoGroup(client.group()));
+                return;
             }
             welcome = accepted;
             setIdleTimeout(Duration.ofMillis(accepted.idleTimeoutMillis()));

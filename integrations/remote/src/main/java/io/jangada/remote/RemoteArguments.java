@@ -58,6 +58,12 @@ final class RemoteArguments {
         }
     }
 
+    /** Returns the error message for a client of one group that has only the name of the hosts. */
+    static String namesNoGroup(String hosts) {
+        return "the server runs the groups of a host, and the client names none of them. Use connectToHosts, or add"
+                + " the id of a group to the name, as in \"" + hosts + ".7\"";
+    }
+
     /** Returns the error message for a command, query or result above the limit of one side. */
     static String tooLarge(String what, int bytes, String side, int limit) {
         return "The " + what + " has " + bytes + " bytes, and maxMessageBytes of the " + side + " is " + limit

@@ -412,7 +412,8 @@ public final class RemoteClient<R extends @Nullable Object> implements AutoClose
         }
 
         /**
-         * Returns a client that one server has accepted. The group needs no leader for this.
+         * Returns a client that at least one server has accepted. The group needs no leader for this. Unless most
+         * servers report the same group, the call waits up to a quarter of the attempt timeout for the others.
          *
          * @throws IOException as soon as each address has failed once, or after {@link SessionOptions#deadline}. The
          *     message has the reason for each address

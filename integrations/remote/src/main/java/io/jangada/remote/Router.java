@@ -2,6 +2,8 @@ package io.jangada.remote;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
+import io.jangada.api.internal.FirstIdentity;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
@@ -14,12 +16,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the servers and the leader of one group, and chooses the server for each attempt. Runs on the thread of the
  * client.
  */
 final class Router {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
+
     /** Other servers are preferred for this many attempt timeouts after a failed request. */
     private static final int AVOIDED_ATTEMPTS = 4;
 
@@ -35,7 +41,7 @@ final class Router {
     /** The view with the highest term among those that name a leader. */
     private volatile FrameBody.View newest = FrameBody.View.EMPTY;
 
-    /** The identity that most servers report. A host with another one runs an unrelated group with the same id. */
+    /** The identity that most servers report. Servers with another one get no requests. */
     private long identity;
 
     /** The number of searches since the view of the group has changed. */
@@ -50,6 +56,7 @@ final class Router {
         FrameBody.View view = FrameBody.View.EMPTY;
         long avoidedUntilNanos;
         int openRequests;
+        boolean reportedAsForeign;
 
         Route(ServerLink link) {
             this.link = link;
@@ -90,10 +97,24 @@ final class Router {
             search(now);
         }
         if (best == null) {
-            reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, links.notFound(group)));
+            reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, notFound()));
         } else {
             send(best, message, now, timeoutNanos, reply);
         }
+    }
+
+    private String notFound() {
+        return links.notFound(group)
+                + routes.stream()
+                        .filter(this::isForeign)
+                        .map(each -> ". " + foreign(each))
+                        .collect(Collectors.joining());
+    }
+
+    private String foreign(Route route) {
+        return "The server " + SafeText.escape(route.link.address) + " belongs to another group than other servers of"
+                + " this client" + (client.forHosts() ? " for the id " + group : "")
+                + ", so it gets no requests. If that lasts, correct the addresses of the client";
     }
 
     /** Asks the other hosts whether they run the group, because it may have started or moved there. */
@@ -161,11 +182,16 @@ final class Router {
         }
     }
 
-    private void changed() {
+    void changed() {
+        if (!links.isSurveyed()) {
+            return;
+        }
+        chooseIdentity();
         for (Route each : routes) {
-            if (routesWith(each.view.identity()) > routesWith(identity)) {
-                identity = each.view.identity();
+            if (isForeign(each) && !each.reportedAsForeign) {
+                LOG.warn(foreign(each));
             }
+            each.reportedAsForeign = isForeign(each);
         }
         FrameBody.View previous = newest;
         newest = routes.stream()
@@ -179,7 +205,7 @@ final class Router {
         }
         // Only a member that knows the leader and advertises addresses shows that others are obsolete.
         advertise(Stream.concat(
-                        routes.stream().flatMap(each -> each.view.addresses().stream()),
+                        routes.stream().filter(this::isOfGroup).flatMap(each -> each.view.addresses().stream()),
                         newest.addresses().isEmpty() ? advertised.stream() : Stream.empty())
                 .distinct()
                 .limit(FrameBody.View.MAX_ADDRESSES)
@@ -192,14 +218,32 @@ final class Router {
         }
     }
 
-    private long routesWith(long reported) {
-        return routes.stream()
-                .filter(each -> reported != 0 && each.view.identity() == reported)
+    /** Follows the group that has more servers than each other one, such as a restored group at the same addresses. */
+    private void chooseIdentity() {
+        Stream<Long> all = client.forHosts() ? routes.stream().map(each -> each.view.identity()) : links.identities();
+        List<Long> reported = all.filter(each -> each != 0).toList();
+        Set<Long> candidates = Set.copyOf(reported);
+        for (long each : candidates) {
+            long servers = serversOf(each, reported);
+            if (candidates.stream().allMatch(other -> other == each || serversOf(other, reported) < servers)) {
+                identity = each;
+            }
+        }
+    }
+
+    /** Includes the servers of the group from before a recovery. */
+    private static long serversOf(long candidate, List<Long> reported) {
+        return reported.stream()
+                .filter(each -> FirstIdentity.continues(candidate, each))
                 .count();
     }
 
     private boolean isOfGroup(Route route) {
-        return route.view.identity() == identity || route.view.identity() == 0;
+        return links.isSurveyed() && (route.view.identity() == identity || route.view.identity() == 0);
+    }
+
+    private boolean isForeign(Route route) {
+        return links.isSurveyed() && !isOfGroup(route) && !FirstIdentity.continues(identity, route.view.identity());
     }
 
     private void advertise(Set<String> next) {

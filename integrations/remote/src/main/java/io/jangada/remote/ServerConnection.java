@@ -78,9 +78,9 @@ final class ServerConnection extends Connection {
         boolean expected = switch (type) {
             case HELLO -> version == 0;
             case PING -> version != 0;
-            case SELECT, WATCH -> version >= FrameType.HOST_VERSION;
-            case COMMAND -> version == FrameType.GROUP_VERSION;
-            case GROUP_COMMAND -> version >= FrameType.HOST_VERSION && selected != null;
+            case SELECT, WATCH -> version == FrameType.HOST_VERSION;
+            case COMMAND -> version == FrameType.GROUP_VERSION || version == FrameType.IDENTITY_VERSION;
+            case GROUP_COMMAND -> version == FrameType.HOST_VERSION && selected != null;
             case QUERY -> selected != null;
             case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> false;
         };
@@ -154,13 +154,14 @@ final class ServerConnection extends Connection {
                     + (server.forHost ? "" : "A RemoteHosts needs a server from RemoteServer.forHost. ")
                     + "Update the older program");
         } else if (named != null && offers(hello, FrameType.GROUP_VERSION)) {
-            greetForGroup(named);
+            greetForGroup(
+                    named,
+                    offers(hello, FrameType.IDENTITY_VERSION) ? FrameType.IDENTITY_VERSION : FrameType.GROUP_VERSION);
         } else if (!hello.group().equals(server.group)) {
             refuse("the server belongs to the group \"" + server.group
                     + "\", and the client names another one. Correct its addresses or its group");
         } else if (hello.highestVersion() < FrameType.HOST_VERSION) {
-            refuse("the server runs the groups of a host, and the client names none of them. Use connectToHosts, or add"
-                    + " the id of a group to the name, as in \"" + server.group + ".7\"");
+            refuse(RemoteArguments.namesNoGroup(server.group));
         } else {
             welcome(highest, NodeId.NONE);
         }
@@ -170,13 +171,13 @@ final class ServerConnection extends Connection {
         return hello.lowestVersion() <= version && version <= hello.highestVersion();
     }
 
-    private void greetForGroup(GroupId group) {
+    private void greetForGroup(GroupId group, int chosenVersion) {
         GroupService service = server.services.find(group);
         if (service == null) {
             refuse("the server runs no node of the group. Start the node, or use the other members");
         } else {
             selected = group;
-            welcome(FrameType.GROUP_VERSION, service.self);
+            welcome(chosenVersion, service.self);
             updateView(group);
         }
     }
@@ -253,7 +254,7 @@ final class ServerConnection extends Connection {
         if (sendView(group)) {
             return;
         }
-        if (version >= FrameType.HOST_VERSION) {
+        if (version == FrameType.HOST_VERSION) {
             send(0, new FrameBody.GroupLeft(group));
         } else {
             end(null);
@@ -268,11 +269,12 @@ final class ServerConnection extends Connection {
             return false;
         }
         watches = true;
-        send(
-                0,
-                version == FrameType.HOST_VERSION
-                        ? new FrameBody.GroupView(group, service.self, view)
-                        : new FrameBody.View(view.term(), view.leader(), view.addresses()));
+        FrameBody frame = switch (version) {
+            case FrameType.HOST_VERSION -> new FrameBody.GroupView(group, service.self, view);
+            case FrameType.IDENTITY_VERSION -> view;
+            default -> new FrameBody.View(view.term(), view.leader(), view.addresses());
+        };
+        send(0, frame);
         return true;
     }
 

@@ -37,6 +37,9 @@ final class ServerLink {
     /** True if the next attempt uses plain text, because the server has answered in it. */
     boolean plainNext;
 
+    /** The latest identity that the server of one group has reported, also while it is disconnected; or 0. */
+    long identity;
+
     private final ClientContext client;
     private final ServerLinks owner;
 
@@ -105,6 +108,7 @@ final class ServerLink {
     void viewArrived(ClientConnection from, GroupId group, NodeId node, FrameBody.View view) {
         boolean first = connection == null;
         connection = from;
+        identity = view.identity() == 0 ? identity : view.identity();
         owner.viewArrived(this, group, node, view);
         // The link to the server of one group is ready with its first view, so that the client knows the leader.
         if (first) {

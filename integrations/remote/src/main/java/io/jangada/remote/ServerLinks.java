@@ -3,6 +3,7 @@ package io.jangada.remote;
 import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FrameBody;
+import io.jangada.session.SessionOptions;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The links of a client: one for each configured or advertised address, whatever the number of groups. Passes the views
@@ -30,6 +32,7 @@ final class ServerLinks {
     private final CompletableFuture<Boolean> firstContact = new CompletableFuture<>();
     private volatile String problems;
     private long createdLinks;
+    private boolean surveyed;
     private boolean closed;
 
     ServerLinks(ClientContext client, List<String> configured) {
@@ -42,6 +45,43 @@ final class ServerLinks {
         configured.forEach(this::open);
     }
 
+    /**
+     * Returns whether enough servers have answered to choose the group. The first one that answers can belong to
+     * another group. Hosts do not report the groups that they lack, so their clients cannot wait for that.
+     */
+    boolean isSurveyed() {
+        return surveyed || client.forHosts();
+    }
+
+    /**
+     * Returns the identities that the servers of one group have reported. A configured server also counts while it is
+     * unreachable, so that an outage does not move the client to another group.
+     */
+    Stream<Long> identities() {
+        return links.values().stream()
+                .filter(link -> link.isConnected() || configured.contains(link.address))
+                .map(link -> link.identity);
+    }
+
+    private void checkSurvey(ServerLink latest) {
+        long agreeing = links.values().stream()
+                .filter(link -> link.isConnected() && link.identity == latest.identity)
+                .count();
+        if (client.forHosts()
+                || 2 * agreeing > links.size()
+                || links.values().stream().allMatch(link -> link.isConnected() || link.hasFailedToConnect())) {
+            endSurvey();
+        }
+    }
+
+    private void endSurvey() {
+        if (!surveyed && links.values().stream().anyMatch(ServerLink::isConnected)) {
+            surveyed = true;
+            routers.values().forEach(Router::changed);
+            firstContact.complete(true);
+        }
+    }
+
     private void open(String address) {
         if (!closed && !links.containsKey(address) && links.size() < configured.size() + MAX_DISCOVERED) {
             ServerLink added = new ServerLink(address, createdLinks++, client, this);
@@ -50,7 +90,7 @@ final class ServerLinks {
         }
     }
 
-    /** Returns a future with true after the first connection, or false if each address has failed before that. */
+    /** Returns a future with true when the first server is usable, or false if each address has failed before. */
     CompletableFuture<Boolean> firstContact() {
         return firstContact;
     }
@@ -115,7 +155,14 @@ final class ServerLinks {
     void connected(ServerLink link) {
         routers.keySet().forEach(link::watch);
         describeProblems();
-        firstContact.complete(true);
+        checkSurvey(link);
+        if (!surveyed) {
+            // A silent server must not use up the deadline of the first request.
+            SessionOptions options = client.options();
+            long nanos = Math.min(
+                    options.attemptTimeout().toNanos(), options.deadline().toNanos());
+            client.after(nanos / 4, this::endSurvey);
+        }
     }
 
     void disconnected(ServerLink link, boolean wasConnected) {
@@ -123,6 +170,7 @@ final class ServerLinks {
             routers.values().forEach(router -> router.lost(link));
         }
         describeProblems();
+        checkSurvey(link);
         if (links.values().stream().allMatch(ServerLink::hasFailedToConnect)) {
             firstContact.complete(false);
         }

@@ -30,7 +30,7 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
     }
 
     RawClient greet() throws IOException {
-        assertThat(ask(new FrameBody.Hello(1, 9, "default")))
+        assertThat(ask(new FrameBody.Hello(1, 1, "default")))
                 .isInstanceOfSatisfying(
                         FrameBody.Welcome.class,
                         welcome -> assertThat(welcome.version()).isOne());

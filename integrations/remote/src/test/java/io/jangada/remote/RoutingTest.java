@@ -2,10 +2,12 @@ package io.jangada.remote;
 
 import static io.jangada.remote.ServedGroup.LIMITS;
 import static io.jangada.remote.ServedGroup.PATIENT;
+import static io.jangada.remote.ServedGroup.address;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
 import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ForwardingNode;
@@ -13,7 +15,10 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.membership.Succession;
 import io.jangada.core.model.Damage;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.session.ResultCodec;
@@ -25,19 +30,31 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Gives the servers of one node different identities and views, so that no election can change the expected route. */
+/** Gives the servers of one node different ids and views, so that no election can change the expected route. */
 @Timeout(180)
 class RoutingTest {
+    private static final long OWN = 1L << 40;
+    private static final long OTHER = 2L << 40;
+
     @RegisterExtension
     final ServedGroup group = new ServedGroup(1);
 
-    /** Starts a server that reports this leader, and answers each query with its own identity. */
+    /** Starts a server that reports this leader, and answers each query with its own id. */
     private FaultProxy member(int self, int term, int leader) throws IOException {
+        return member(self, term, leader, OWN, null);
+    }
+
+    private FaultProxy member(int self, int term, int leader, long identity, @Nullable FaultProxy advertised)
+            throws IOException {
         RaftNode<SessionReply<String>> real = group.cluster.leader().raft();
+        Membership all = real.status().raft().currentMembership();
+        Membership members =
+                new Membership(all.voters(), all.learners(), all.outgoing(), all.promotions(), all.info(), identity);
         RaftStatus raft = new RaftStatus(
                 NodeId.of(self),
                 RoleName.FOLLOWER,
@@ -48,7 +65,7 @@ class RoutingTest {
                 1,
                 1,
                 0,
-                real.status().raft().membership(),
+                new MembershipAt(1, members),
                 Damage.NONE);
         RaftNode<SessionReply<String>> node = new ForwardingNode<>(real) {
             @Override
@@ -59,8 +76,10 @@ class RoutingTest {
             @Override
             public void onStatusChange(Consumer<NodeStatus> listener) {}
         };
-        return group.own(FaultProxy.start(group.serve(
-                RemoteServer.builder(node, ResultCodec.TEXT).limits(LIMITS).queries(query -> bytes("node " + self)))));
+        return group.own(FaultProxy.start(group.serve(RemoteServer.builder(node, ResultCodec.TEXT)
+                .limits(LIMITS)
+                .advertise((id, member) -> advertised == null ? null : address(advertised.address()))
+                .queries(query -> bytes("node " + self)))));
     }
 
     @Test
@@ -103,5 +122,39 @@ class RoutingTest {
         leader.hold();
         follower.heal();
         assertThat(read(client, "")).isEqualTo("node 2");
+    }
+
+    @Test
+    void aServerOfAnotherGroupGetsNoRequestEvenIfItAnswersFirstOrAlone() throws Exception {
+        FaultProxy stranger = member(8, 9, 8, OTHER, member(9, 9, 8, OTHER, null));
+        FaultProxy first = member(1, 1, 1);
+        FaultProxy second = member(2, 1, 1);
+        RemoteClient<String> client = group.connect(stranger.address(), first.address(), second.address());
+        assertThat(read(client, "")).isEqualTo("node 1");
+        first.refuse();
+        second.refuse();
+        assertThat(failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(300))))
+                .hasMessageContaining("belongs to another group");
+    }
+
+    @Test
+    void aClientWithEquallyManyServersOfTwoGroupsUsesNeither() throws Exception {
+        RemoteClient<String> client = group.connect(
+                member(1, 1, 1).address(), member(8, 9, 8, OTHER, null).address());
+        assertThat(failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(100))))
+                .hasMessageContaining("belongs to another group");
+    }
+
+    @Test
+    void aClientFollowsTheOnlySurvivorOfARecovery() throws Exception {
+        FaultProxy survivor = member(3, 9, 3, Succession.after(OWN, 0), null);
+        FaultProxy first = member(1, 1, 1);
+        FaultProxy second = member(2, 1, 1);
+        survivor.refuse();
+        RemoteClient<String> client = group.connect(first.address(), second.address(), survivor.address());
+        first.hold();
+        second.hold();
+        survivor.heal();
+        assertThat(read(client, "")).isEqualTo("node 3");
     }
 }

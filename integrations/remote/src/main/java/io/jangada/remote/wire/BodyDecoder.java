@@ -41,14 +41,13 @@ final class BodyDecoder {
             case WELCOME ->
                 new FrameBody.Welcome(unsigned(in), new NodeId(in.getLong()), (int) positive("timeout", in.getInt()));
             case REFUSAL -> new FrameBody.Refusal(text(in));
-            case VIEW -> view(in, false);
+            case VIEW -> view(in);
             case RESULT -> new FrameBody.Result(rest(in));
             case SESSION -> status(in);
             case FAILURE -> FailureKind.decode(in.get(), text(in));
             case SELECT -> new FrameBody.Select(new GroupId(in.getLong()));
             case WATCH -> new FrameBody.Watch(new GroupId(in.getLong()));
-            case GROUP_VIEW ->
-                new FrameBody.GroupView(new GroupId(in.getLong()), new NodeId(in.getLong()), view(in, true));
+            case GROUP_VIEW -> new FrameBody.GroupView(new GroupId(in.getLong()), new NodeId(in.getLong()), view(in));
             case GROUP_LEFT -> new FrameBody.GroupLeft(new GroupId(in.getLong()));
             case GROUP_COMMAND -> new FrameBody.GroupCommand(in.getLong(), command(in));
             case GROUP_SESSION -> new FrameBody.GroupSession(in.getLong(), status(in));
@@ -63,12 +62,9 @@ final class BodyDecoder {
         return new FrameBody.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
     }
 
-    private static FrameBody.View view(ByteBuffer in, boolean ofHost) throws ProtocolException {
+    private static FrameBody.View view(ByteBuffer in) throws ProtocolException {
         return new FrameBody.View(
-                in.getLong(),
-                new NodeId(in.getLong()),
-                addresses(in),
-                ofHost && in.remaining() >= Long.BYTES ? in.getLong() : 0);
+                in.getLong(), new NodeId(in.getLong()), addresses(in), in.remaining() >= Long.BYTES ? in.getLong() : 0);
     }
 
     private static ReadLevel level(int code, long lagNanos) throws ProtocolException {

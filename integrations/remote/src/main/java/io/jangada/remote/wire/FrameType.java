@@ -4,8 +4,8 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol. A connection has version 1 if it is for one group, and version 3 if it is for all
- * groups of a host. The greeting selects the version.
+ * The frames of the client protocol. A connection has version 1 or 4 if it is for one group, and version 3 if it is for
+ * all groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
@@ -30,7 +30,10 @@ public enum FrameType {
     WELCOME(5),
     /** The server refuses the client: reason (text). */
     REFUSAL(6),
-    /** Follows the welcome and each change: term (8), leader or 0 (8), count (1), addresses of servers (texts). */
+    /**
+     * Follows the welcome and each change: term (8), leader or 0 (8), count (1), addresses of servers (texts). Except
+     * in version 1, the identity of the group (8) follows if it has one.
+     */
     VIEW(7),
     /** A reply: the result of a command or query. */
     RESULT(8),
@@ -42,10 +45,7 @@ public enum FrameType {
     SELECT(11),
     /** The client asks for the views of a group (8). A host that does not run the group ignores it. */
     WATCH(12),
-    /**
-     * Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. The
-     * identity of the group (8) follows if it has one.
-     */
+    /** Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. */
     GROUP_VIEW(13),
     /** A watched group (8) has stopped on this host. This ends the watch. */
     GROUP_LEFT(14),
@@ -62,6 +62,9 @@ public enum FrameType {
 
     /** The version of a connection for all groups of a host. */
     public static final int HOST_VERSION = 3;
+
+    /** The version of a connection for one group whose views have the identity of that group. */
+    public static final int IDENTITY_VERSION = 4;
 
     static final int MAGIC = 0x4a475243;
     static final int HEADER_BYTES = 13;

@@ -65,9 +65,6 @@ public final class FrameWriter {
             return FrameType.VIEW;
         } else if (message instanceof FrameBody.GroupView view) {
             view(out.writeLong(view.group().value()).writeLong(view.node().value()), view.view());
-            if (view.view().identity() != 0) {
-                out.writeLong(view.view().identity());
-            }
             return FrameType.GROUP_VIEW;
         } else if (message instanceof FrameBody.Watch watch) {
             out.writeLong(watch.group().value());
@@ -92,6 +89,9 @@ public final class FrameWriter {
         out.writeLong(view.term()).writeLong(view.leader().value());
         out.writeByte(view.addresses().size());
         view.addresses().forEach(address -> text(out, address));
+        if (view.identity() != 0) {
+            out.writeLong(view.identity());
+        }
     }
 
     private static void level(ByteBuf out, ReadLevel level) {

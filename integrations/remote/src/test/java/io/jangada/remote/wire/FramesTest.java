@@ -41,6 +41,9 @@ class FramesTest {
             Map.entry(
                     new FrameBody.View(1, NodeId.of(2), List.of("g:1")),
                     "07 0000000000000001 0000000000000002 01 0003673a31"),
+            Map.entry(
+                    new FrameBody.View(1, NodeId.of(2), List.of(), 9),
+                    "07 0000000000000001 0000000000000002 00 0000000000000009"),
             Map.entry(new FrameBody.Result(AB), "08 ab"),
             Map.entry(session(new SessionReply.Opened<>(1, 2)), "09 00 0000000000000001 0000000000000002"),
             Map.entry(session(new SessionReply.Alive<>()), "09 01 0000000000000000 0000000000000000"),
