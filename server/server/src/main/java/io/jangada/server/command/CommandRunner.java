@@ -26,11 +26,16 @@ public final class CommandRunner {
         return line;
     }
 
-    /** Runs the command and ends the process with its exit code. */
+    /** Runs the command and ends the process with its exit code. A command whose output is incomplete fails. */
     public static void runAndExit(CommandLine line, String... arguments) {
         line.setErr(new SafeLines(new OutputStreamWriter(System.err, terminalCharset())));
         int code = run(line, arguments);
-        line.getOut().flush();
+        if (line.getOut().checkError() && code == ExitCode.OK) {
+            line.getErr()
+                    .println("jangada: Cannot write to standard output: its reader has ended, or its disk is full."
+                            + " The command has taken effect, but its output is incomplete.");
+            code = ExitCode.FAILED;
+        }
         ServerEndpoint.closeAll();
         System.exit(code);
     }

@@ -1,7 +1,5 @@
 package io.jangada.server.command;
 
-import java.io.OutputStreamWriter;
-import java.io.PrintWriter;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -11,9 +9,7 @@ public final class EtcdMain {
 
     public static void main(String[] args) {
         ServerMain.prepare();
-        CommandLine line = commandLine(System.getenv());
-        line.setOut(new PrintWriter(new OutputStreamWriter(System.out, CommandRunner.terminalCharset()), true));
-        CommandRunner.runAndExit(line, args);
+        ServerMain.runAndExit(commandLine(System.getenv()), args);
     }
 
     static CommandLine commandLine(Map<String, String> environment) {

@@ -2,7 +2,8 @@ package io.jangada.server.command;
 
 import io.jangada.server.net.NameCache;
 import io.jangada.server.observe.OutputQueue;
-import java.io.OutputStreamWriter;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 
@@ -12,8 +13,12 @@ public final class ServerMain {
 
     public static void main(String[] args) {
         prepare();
-        CommandLine line = commandLine();
-        line.setOut(new PrintWriter(new OutputStreamWriter(System.out, CommandRunner.terminalCharset()), true));
+        runAndExit(commandLine(), args);
+    }
+
+    /** Runs a server command. Its own output bypasses the queue of {@link System#out}, which hides failed writes. */
+    static void runAndExit(CommandLine line, String... args) {
+        line.setOut(new PrintWriter(new FileOutputStream(FileDescriptor.out), true, CommandRunner.terminalCharset()));
         CommandRunner.runAndExit(line, args);
     }
 
