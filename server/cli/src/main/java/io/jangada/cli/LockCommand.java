@@ -1,6 +1,7 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
+import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.OwnerProcess;
 import io.jangada.cli.client.Ownership;
 import io.jangada.cli.output.MessageJson;
@@ -8,6 +9,7 @@ import io.jangada.cli.output.StandardOutput;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
 import io.jangada.etcd.lock.LockResponse;
+import io.jangada.server.command.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +55,26 @@ final class LockCommand extends OwnerCommand {
             return holdUntilSignal(name, this::acquireAndPrint);
         }
         try (Ownership lock = ownership()) {
-            LockResponse held = acquire(lock);
-            Map<String, String> environment = Map.of(
-                    "ETCD_LOCK_KEY", held.getKey().toStringUtf8(),
-                    "ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
-            return OwnerProcess.run(command, environment, lock)
-                    .orElseThrow(() -> lost(name, " The command was stopped."));
+            OwnerProcess process = OwnerProcess.of(lock);
+            try {
+                return process.run(commandUnder(acquire(lock)))
+                        .orElseThrow(() -> lost(name, " The command was stopped."));
+            } catch (ClientException e) {
+                if (lock.isClosed()) {
+                    // A signal has ended the wait, and determines the exit code.
+                    return ExitCode.FAILED;
+                }
+                throw e;
+            }
         }
+    }
+
+    private ProcessBuilder commandUnder(LockResponse held) {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        Map<String, String> environment = builder.environment();
+        environment.put("ETCD_LOCK_KEY", held.getKey().toStringUtf8());
+        environment.put("ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
+        return builder;
     }
 
     private void acquireAndPrint(Ownership lock) {

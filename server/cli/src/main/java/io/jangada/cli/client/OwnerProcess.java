@@ -4,7 +4,6 @@ import io.jangada.cli.client.ProcessGuard.Order;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +18,7 @@ public final class OwnerProcess {
 
     private final Supplier<TimeLeft> lease;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean started;
     private volatile boolean stopping;
 
     OwnerProcess(Supplier<TimeLeft> lease) {
@@ -26,12 +26,10 @@ public final class OwnerProcess {
     }
 
     /**
-     * Runs a command. If a signal ends this process, it stops the command first and then releases the lock.
-     *
-     * @return the exit code of the command; empty if the lock was lost
+     * Prepares a command for a lock that is not yet acquired. If a signal ends this process from now on, it stops the
+     * command first, and then releases the lock or leaves its queue.
      */
-    public static OptionalInt run(List<String> command, Map<String, String> environment, Ownership lock)
-            throws InterruptedException {
+    public static OwnerProcess of(Ownership lock) {
         OwnerProcess process = new OwnerProcess(lock::timeLeft);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
@@ -40,15 +38,19 @@ public final class OwnerProcess {
                             lock.close();
                         },
                         "jangada-stop"));
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().putAll(environment);
-        return process.run(builder);
+        return process;
     }
 
-    /** Runs the command, unless the lock is lost, and returns when all its processes have ended. Call this once. */
-    OptionalInt run(ProcessBuilder command) throws InterruptedException {
+    /**
+     * Runs the command, and returns when all its processes have ended. Call this once.
+     *
+     * @return the exit code of the command; empty if the lock was lost, or if a signal has prevented the start
+     */
+    public OptionalInt run(ProcessBuilder command) throws InterruptedException {
+        // Each of run and stop sets its own flag before it reads the other, so no command outlasts a stop.
+        started = true;
         try {
-            if (lease.get().isLost()) {
+            if (stopping || lease.get().isLost()) {
                 return OptionalInt.empty();
             }
             return File.separatorChar == '/' ? runGuarded(command) : runOnWindows(command);
@@ -62,7 +64,9 @@ public final class OwnerProcess {
     /** Sends SIGTERM to all processes of the command, and waits for their end. Thread-safe. */
     void stop() {
         stopping = true;
-        ended.join();
+        if (started) {
+            ended.join();
+        }
     }
 
     private OptionalInt runGuarded(ProcessBuilder command) throws IOException, InterruptedException {
