@@ -97,7 +97,7 @@ final class ObjectMember<S> {
                 node, machine, setup.model.release, new Parts(), services, surroundings, setup.bounds.stateBytes());
         this.feeds = setup.changes.stream()
                 .map(listener ->
-                        new ChangeFeed(machine, listener, data -> keeper.isReadable(data, false), surroundings))
+                        new ChangeFeed(node, machine, listener, data -> keeper.isReadable(data, false), surroundings))
                 .toList();
         this.route = new CommandRoute(node, services, machine, surroundings);
         this.forClients = route.around(new Proposer<>() {

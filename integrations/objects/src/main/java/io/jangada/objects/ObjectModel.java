@@ -274,13 +274,12 @@ final class ObjectModel<S> {
         Set<String> unstored = new TreeSet<>();
         return difference -> {
             TableRows rows = ((Table<?, ?>) requireNonNull(table.in(copyOf(new UserCall(difference.current, 0))))).rows;
-            Consumer<String> report =
-                    key -> ChangeFeed.call(() -> listener.accept((K) rows.keyOf(key), (V) rows.get(key)));
+            Consumer<String> report = key -> listener.accept((K) rows.keyOf(key), (V) rows.get(key));
             difference.forEachKey(WorkingCopy.nameOf(table), report);
             // The rows of the constructor are in no difference until a command stores them, and it can remove some.
             if (!unstored.equals(rows.touched.keySet())) {
                 unstored.addAll(rows.touched.keySet());
-                unstored.forEach(report);
+                unstored.forEach(key -> difference.report(key, report));
                 unstored.retainAll(rows.touched.keySet());
             }
         };

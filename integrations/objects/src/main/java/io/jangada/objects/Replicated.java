@@ -252,7 +252,8 @@ public final class Replicated<S> implements AutoCloseable {
         /**
          * Adds a listener that gets a copy of the state on this member: at the start, and after each change. It has its
          * own thread, and one call can cover several commands. Each {@code get} of a table returns a new copy of the
-         * row, so the listener can read a table of any size.
+         * row, so the listener can read a table of any size. After an exception, the call is repeated each second, with
+         * the latest state.
          */
         public Builder<S> onChange(Consumer<? super S> listener) {
             requireNonNull(listener, "listener");
@@ -262,7 +263,8 @@ public final class Replicated<S> implements AutoCloseable {
 
         /**
          * Adds a listener for the rows of a table, as {@link #onChange} does. It gets all rows at the start, and then
-         * the key and the latest value of each changed row. The value of a removed row is null.
+         * the key and the latest value of each changed row. The value of a removed row is null. A row whose call fails
+         * is repeated, and other rows still arrive, unless more than 10,000 have failed.
          *
          * @param table returns the field of the state
          */

@@ -435,6 +435,37 @@ final class TransactionTest {
     }
 
     @Test
+    void aListenerIsCalledAgainAfterAnExceptionAndGetsOtherRowsMeanwhile() throws IOException {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        Map<String, Long> cache = new ConcurrentHashMap<>();
+        Replicated<Bank> bank = one.start(
+                0,
+                builder()
+                        .onChange(state -> {
+                            if (fails.get()) {
+                                throw new IllegalStateException("The cache is unreachable");
+                            }
+                            cache.put("count", state.count);
+                        })
+                        .onRowChange(state -> state.accounts, (name, account) -> {
+                            if (name.equals("ana") && fails.get()) {
+                                cache.put("failures", 1L);
+                                throw new IllegalStateException("The cache is unreachable");
+                            }
+                            cache.put(name, requireNonNull(account).cents);
+                        }));
+        bank.execute(new Deposit("ana", 1)).join();
+        until(() -> cache.containsKey("failures"));
+        bank.execute(new Deposit("ana", 1)).join();
+        bank.execute(new Deposit("bo", 5)).join();
+        until(() -> cache.containsKey("bo"));
+
+        fails.set(false);
+
+        until(() -> cache.equals(Map.of("failures", 1L, "ana", 2L, "bo", 5L, "count", 3L)));
+    }
+
+    @Test
     void operatorDropsAnEventThatFillsTheBacklog() throws IOException {
         List<String> delivered = new CopyOnWriteArrayList<>();
         Replicated<Bank> bank = one.start(0, builder().onEvent(String.class, (id, event) -> {
