@@ -11,8 +11,7 @@ public interface OutboxListener<E> {
      * Handles an event. Runs on its own thread, so it may block and execute commands. After an exception, the call is
      * repeated, and later events wait.
      *
-     * @param id the same in each repetition, and higher for each later event. Use it to detect repetitions. An event
-     *     that was set aside during a rollback gets a new one
+     * @param id the same in each repetition, and higher for each later event. Use it to detect repetitions.
      */
     void onEvent(long id, E event) throws Exception;
 }

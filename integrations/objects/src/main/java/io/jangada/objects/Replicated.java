@@ -126,8 +126,8 @@ public final class Replicated<S> implements AutoCloseable {
     }
 
     /**
-     * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing, its event is the
-     * first. Events that are set aside for a release that knows their class are last.
+     * Returns up to {@code limit} of the oldest undelivered events. If a listener keeps failing or is missing, its
+     * event is the first.
      */
     public CompletableFuture<List<PendingEvent>> pendingEvents(int limit) {
         return member.pendingEvents(limit, running::complete);

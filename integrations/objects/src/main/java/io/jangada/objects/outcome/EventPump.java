@@ -3,12 +3,10 @@ package io.jangada.objects.outcome;
 import io.jangada.api.Leadership;
 import io.jangada.api.RaftNode;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +43,7 @@ public final class EventPump {
     private volatile boolean stopped;
     private volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
 
-    /** The latest events among which this release knew none. They need no further round. */
-    private volatile RowMap unknownInQueue = RowMap.EMPTY;
-
+    /** The latest events that were set aside, if this release knows none of them. They need no further round. */
     private volatile RowMap unknownAside = RowMap.EMPTY;
 
     /** Only the current round uses it. */
@@ -72,10 +68,7 @@ public final class EventPump {
     public void lead(Leadership<?> term) {
         leadership = term;
         // A follower would hold these events in addition to two states while it installs a snapshot.
-        term.ended().thenRun(() -> {
-            unknownInQueue = RowMap.EMPTY;
-            unknownAside = RowMap.EMPTY;
-        });
+        term.ended().thenRun(() -> unknownAside = RowMap.EMPTY);
         wake();
     }
 
@@ -94,8 +87,7 @@ public final class EventPump {
         Leadership<?> term = leadership;
         if (term != null
                 && isActive(term)
-                && (isNew(machine.version().events(), unknownInQueue)
-                        || isNew(machine.version().aside(), unknownAside))
+                && (machine.version().events().bytes() > 0 || hasNewAside(machine.version()))
                 && busy.compareAndSet(false, true)) {
             CompletableFuture<@Nullable Object> ended = new CompletableFuture<>();
             round = ended;
@@ -119,42 +111,29 @@ public final class EventPump {
         return term.isActive() && !stopped;
     }
 
-    private static boolean isNew(RowMap events, RowMap examined) {
-        return events.bytes() > 0 && !events.equals(examined);
+    private boolean hasNewAside(ObjectVersion version) {
+        return version.aside().bytes() > 0 && !version.aside().equals(unknownAside);
     }
 
-    /**
-     * After a rollback, an event of an unknown class must not stop the others. Setting it aside costs its id and its
-     * place, so that happens only if it is in the way.
-     */
+    /** Release 0.7.0 sets events of an unknown class aside. They return to the queue as soon as a leader knows it. */
     private CompletableFuture<?> round(ObjectVersion version, Leadership<?> term) {
         if (!accepts.test(version.data())) {
             return CompletableFuture.completedFuture(null);
         }
-        Predicate<Map.Entry<String, byte[]>> known = event -> receiver.knows(event.getValue());
-        Set<Map.Entry<String, byte[]>> aside = version.aside().rows().entrySet();
-        if (isNew(version.aside(), unknownAside) && aside.stream().anyMatch(known)) {
-            return move(OutcomeMachine.BACK, aside.stream().filter(known), term);
+        if (hasNewAside(version)) {
+            long[] ids = version.aside().rows().entrySet().stream()
+                    .filter(event -> receiver.knows(event.getValue()))
+                    .limit(MOVED_EVENTS)
+                    .mapToLong(event -> RowMap.numberOf(event.getKey()))
+                    .toArray();
+            if (ids.length > 0) {
+                return node.groupTime()
+                        .thenApply(now -> LongStream.concat(LongStream.of(now.toEpochMilli()), LongStream.of(ids)))
+                        .thenCompose(all -> term.propose(OutcomeMachine.numbered(OutcomeMachine.BACK, all.toArray())));
+            }
         }
         unknownAside = version.aside();
-        RowMap queue = version.events();
-        Set<Map.Entry<String, byte[]>> events = queue.rows().entrySet();
-        if (events.isEmpty() || known.test(queue.rows().first())) {
-            return deliver(queue, term);
-        } else if (queue.bytes() < StateLimit.MAX_EVENT_BYTES && events.stream().noneMatch(known)) {
-            unknownInQueue = queue;
-            return CompletableFuture.completedFuture(queue);
-        }
-        LOG.warn("Events whose class has no listener are set aside. They arrive when the leader has a release with"
-                + " that listener. Replicated.pendingEvents shows them, and dropEvent removes one");
-        return move(OutcomeMachine.ASIDE, events.stream().takeWhile(known.negate()), term);
-    }
-
-    private CompletableFuture<?> move(byte kind, Stream<Map.Entry<String, byte[]>> events, Leadership<?> term) {
-        LongStream ids = events.limit(MOVED_EVENTS).mapToLong(event -> RowMap.numberOf(event.getKey()));
-        return node.groupTime()
-                .thenApply(now -> LongStream.concat(LongStream.of(now.toEpochMilli()), ids))
-                .thenCompose(numbers -> term.propose(OutcomeMachine.numbered(kind, numbers.toArray())));
+        return deliver(version.events(), term);
     }
 
     private CompletableFuture<?> deliver(RowMap events, Leadership<?> term) {
@@ -167,7 +146,6 @@ public final class EventPump {
                     || ++count > BATCH_EVENTS
                     || surroundings.clock().nanoTime() - startNanos > BATCH_NANOS
                     || !machine.version().events.has(id)
-                    || !receiver.knows(event.getValue())
                     || !call(id, event.getValue())) {
                 break;
             }
@@ -181,6 +159,9 @@ public final class EventPump {
     private boolean call(long id, byte[] event) {
         caller = Thread.currentThread();
         try {
+            if (!receiver.knows(event)) {
+                throw new IllegalStateException("This release has no listener for its class. Deploy one that has");
+            }
             boolean received = receiver.receive(id, event, machine.version().data());
             failures = 0;
             return received;

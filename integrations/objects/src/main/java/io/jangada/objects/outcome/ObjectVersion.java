@@ -68,7 +68,7 @@ public final class ObjectVersion implements StateSnapshot {
 
     final Series events;
 
-    /** The events whose class a leader did not know, by their previous ids. */
+    /** The events whose class a leader of release 0.7.0 did not know, by their previous ids. */
     private final RowMap aside;
 
     private final TableSet data;

@@ -47,7 +47,7 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** The entry that removes the events up to an id. */
     static final byte DELIVERED = 'E';
 
-    /** The entries that set events aside, and that return them to the queue. */
+    /** The entries with which release 0.7.0 sets events aside, and that return them to the queue. */
     static final byte ASIDE = 'A';
 
     static final byte BACK = 'B';

@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -201,8 +200,8 @@ final class BankHistory {
     void delivered(long id, Notice notice) {
         Notice earlier = events.putIfAbsent(id, notice);
         seen.add(earlier == null ? "event" : "repeated event");
-        // A previous leader can still deliver an event that was dropped, or that the first release has set aside.
-        boolean mayBeLate = dropped.containsKey(id) || notice instanceof BankProgram.Tagged;
+        // A previous leader can still deliver an event that was dropped.
+        boolean mayBeLate = dropped.containsKey(id);
         if (earlier == null ? events.lastKey() != id && !mayBeLate : !earlier.equals(notice)) {
             violations.add("wrong id or order of event " + id + ": " + notice);
         }
@@ -265,19 +264,7 @@ final class BankHistory {
             note(order, receipt, states.get((int) receipt.position() - 1));
         }
         events.putAll(dropped);
-        // The first release sets these aside, and they then arrive later, with new ids.
-        Predicate<Notice> isAdded = notice -> notice instanceof BankProgram.Tagged;
-        assertThat(events.values().stream().filter(isAdded.negate()))
-                .as("the events")
-                .containsExactlyElementsOf(
-                        emitted.stream().filter(isAdded.negate()).toList());
-        assertThat(Set.copyOf(events.values()))
-                .as("the events of both releases")
-                .isEqualTo(Set.copyOf(emitted));
-        if (!List.copyOf(events.values()).equals(emitted)) {
-
-            seen.add("event set aside");
-        }
+        assertThat(events.values()).as("the events").containsExactlyElementsOf(emitted);
         for (View view : staleViews) {
             int position = (int) BankModel.valueOf(view.values(), BankModel.POSITION);
             if (position >= states.size() || !view.equals(View.of(view.second(), states.get(position)))) {

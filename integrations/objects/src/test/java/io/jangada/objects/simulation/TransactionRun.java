@@ -550,12 +550,16 @@ final class TransactionRun {
         }
     }
 
-    /** Requires that the first release delivers its events, also those after an event of the second one. */
+    /** Requires that the first release delivers its events, up to the first event of the second one. */
     private void awaitKnownEvents() {
-        poll(
-                "the events after the rollback",
-                () -> retry("events", () -> anyMember().replica.pendingEvents(1_000)).stream()
-                        .allMatch(event -> event.type().equals("Tagged")));
+        poll("the events after the rollback", () -> {
+            var first = retry("events", () -> anyMember().replica.pendingEvents(1));
+            if (first.isEmpty() || !first.getFirst().type().equals("Tagged")) {
+                return first.isEmpty();
+            }
+            history.seen.add("event of an unknown class");
+            return true;
+        });
     }
 
     /** Returns the journal as soon as no scheduled command and no event waits. */

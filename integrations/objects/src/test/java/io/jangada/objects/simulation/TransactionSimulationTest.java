@@ -43,7 +43,7 @@ final class TransactionSimulationTest {
                     .contains("rejected: unknown command", "CommandFailedException", "OutcomeUnknownException")
                     .contains("runs with different endings", "effect without a result", "cancelled timer")
                     .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs")
-                    .contains("event set aside", "fast clock", "slow clock")
+                    .contains("event of an unknown class", "fast clock", "slow clock")
                     .contains("outcome lost in CRASH", "outcome lost in PARTITION", "outcome lost in TRANSFER")
                     .contains("remote client", "client of 0.7.0", "caller survives two JVMs", "rejected: duplicate")
                     .contains("repeated key", "expired key", "rejected: key", "timer after an exception")

@@ -10,9 +10,11 @@ import io.jangada.api.error.CommandRejectedException;
 import io.jangada.core.config.Limits;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
+import io.jangada.objects.OutboxListener;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.Table;
+import io.jangada.objects.outcome.OutcomeMachine;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -308,34 +310,51 @@ final class RollbackTest {
     }
 
     @Test
-    void anEventOfAnUnknownClassLetsLaterOnesPassAndArrivesAfterTheNextUpgrade() throws IOException {
+    void anEventOfAnUnknownClassKeepsItsIdAndItsOrderUntilItIsDropped() throws IOException {
         List<Long> ids = new CopyOnWriteArrayList<>();
+        OutboxListener<Object> listener = (id, event) -> ids.add(id);
         Supplier<Replicated.Builder<One.Shop>> announcing =
-                () -> one().commands(Announce.class).onEvent(Announce.class, (id, event) -> ids.add(id));
+                () -> one().commands(Announce.class).onEvent(Announce.class, listener::onEvent);
         group.start(0, announcing.get()).read(shop -> 0).join();
-        Replicated<Two.Shop> newer = group.start(0, two().deliverEventsWhile(() -> false));
+        Replicated<Two.Shop> newer = group.start(
+                0,
+                two().commands(Announce.class)
+                        .onEvent(Announce.class, listener::onEvent)
+                        .deliverEventsWhile(() -> false));
         newer.execute(new Two.Pay(1)).join();
+        newer.execute(new Announce("first")).join();
         newer.execute(new Two.Pay(5)).join();
-        newer.execute(new Two.Pay(9)).join();
+        newer.execute(new Announce("second")).join();
+        List<Long> emitted = newer.pendingEvents(9).join().stream()
+                .map(Replicated.PendingEvent::id)
+                .toList();
 
         Replicated<One.Shop> older = group.start(0, announcing.get());
-        older.execute(new Announce("open")).join();
-        until(() -> ids.size() == 1 && older.pendingEvents(9).join().size() == 3);
-        assertThat(older.dropEvent(older.pendingEvents(9).join().get(1).id()).join())
-                .isTrue();
-        older.node().takeSnapshot().join();
+        assertThat(older.dropEvent(emitted.getFirst()).join()).isTrue();
+        until(() -> older.pendingEvents(9).join().size() < 3);
 
         Replicated<Two.Shop> again = group.start(
                 0,
                 Replicated.transactional(Two.Shop::new)
                         .commands(Two.Remind.class)
-                        .onEvent(Two.Paid.class, (id, event) -> {
-                            ids.add(id);
-                            paid.add(event);
-                        }));
+                        .onEvent(Announce.class, listener::onEvent)
+                        .onEvent(Two.Paid.class, listener::onEvent));
         until(() -> again.pendingEvents(9).join().isEmpty());
-        assertThat(paid).containsExactly(new Two.Paid(1), new Two.Paid(9));
-        assertThat(ids).isSorted().doesNotHaveDuplicates();
+        assertThat(ids).isEqualTo(emitted.subList(1, 4));
+    }
+
+    @Test
+    void anEventThatAnEarlierJangadaHasSetAsideArrives() throws IOException {
+        group.start(0, two().deliverEventsWhile(() -> false))
+                .execute(new Two.Pay(1))
+                .join();
+        Replicated<One.Shop> older = group.start(0, one());
+        long id = older.pendingEvents(1).join().getFirst().id();
+        older.node().propose(OutcomeMachine.numbered((byte) 'A', 0, id)).join();
+
+        group.start(0, two());
+
+        until(() -> paid.contains(new Two.Paid(1)));
     }
 
     @Test

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated object with a migration, an index, keyed calls, repeating commands, jobs, and events that are set aside.
+ * A replicated object with a migration, an index, keyed calls, repeating commands, jobs, and undelivered events.
  * The first part has the classes in {@link Old}, and the tail has their migration. The fixtures contain the names of
  * these classes and of their fields. A backup is a folder of {@link ScheduledBackups}.
  */
@@ -103,7 +103,6 @@ final class LedgerProgram implements Program {
 
     record Opened(String name) {}
 
-    /** An event that the releases after a rollback do not know. */
     record Audited(String name) {}
 
     /** Opens an account, and returns its random amount. */
@@ -152,11 +151,11 @@ final class LedgerProgram implements Program {
     LedgerProgram(Fixture fixture) throws IOException {
         this.fixture = fixture;
         isMigrated = !fixture.isBeingWritten();
-        ledger = start(isMigrated, false);
+        ledger = start();
     }
 
     /** No listener accepts an event, so all events stay. */
-    private Replicated<? extends Book> start(boolean knowsAudits, boolean delivers) throws IOException {
+    private Replicated<? extends Book> start() throws IOException {
         Replicated.Builder<? extends Book> builder = isMigrated
                 ? Replicated.transactional(Ledger::new)
                         .commands(Visit.class)
@@ -167,16 +166,14 @@ final class LedgerProgram implements Program {
                                         .rename("Account.euros", "cents")
                                         .convert("Account.cents", Integer.class, euros -> euros * 100L))
                 : Replicated.transactional(Old.Ledger::new).commands(Old.Visit.class);
-        if (knowsAudits) {
-            builder.onEvent(Audited.class, LedgerProgram::refuse);
-        }
         Path latest = fixture.folder().resolve("latest");
         if (Files.exists(fixture.backup()) && !Files.exists(latest)) {
             ScheduledBackups.downloadLatest(fixture.backup().toString(), latest);
         }
         return builder.commands(Open.class, Plan.class)
+                .onEvent(Audited.class, LedgerProgram::refuse)
                 .onEvent(Opened.class, LedgerProgram::refuse)
-                .deliverEventsWhile(() -> delivers)
+                .deliverEventsWhile(() -> false)
                 .keyLifetime(CENTURY)
                 .directory(fixture.data())
                 .node(node -> fixture.alone(node, latest).retainedSnapshots(10))
@@ -187,35 +184,26 @@ final class LedgerProgram implements Program {
         throw new IllegalStateException("This event stays in the queue");
     }
 
-    private void restart(boolean knowsAudits, boolean delivers) throws IOException {
+    private void restart() throws IOException {
         ledger.close();
-        ledger = start(knowsAudits, delivers);
+        ledger = start();
         ledger.read(Book::lines).join();
     }
 
     @Override
     public void writeStart() throws IOException {
         add("first");
-        restart(true, false);
+        restart();
         writePart("start");
-        restart(false, true);
-        await(() -> events().getLast().type().equals("Audited"));
         fixture.snapshot(ledger.node());
     }
 
     @Override
     public void writeTail() throws IOException {
         firstSnapshot = snapshots().getLast();
-        // The event that is set aside returns to the queue with a new id, and is then set aside again.
-        long lastId = events().getFirst().id();
-        restart(true, true);
-        await(() -> events().getLast().id() > lastId);
-        ledger.dropEvent(lastId).join();
-        ledger.execute(new Plan("rollback")).join();
-        restart(false, true);
-        await(() -> events().getFirst().type().equals("Opened"));
+        ledger.dropEvent(events().getFirst().id()).join();
         isMigrated = true;
-        restart(true, false);
+        restart();
         writePart("tail");
         add("last");
     }
