@@ -48,10 +48,10 @@ def request(server, method, path, body, headers):
     return json.loads(text) if text.startswith("{") else text
 
 
-def api(method, path, body=None):
+def api(method, path, body=None, content="application/json"):
     context = ssl.create_default_context(cafile=work / "apiserver.crt")
     server = http.client.HTTPSConnection("127.0.0.1", api_port, timeout=60, context=context)
-    return request(server, method, path, body, {"Authorization": "Bearer " + token})
+    return request(server, method, path, body, {"Authorization": "Bearer " + token, "Content-Type": content})
 
 
 def until(goal, condition, pause=0.5):
@@ -318,6 +318,16 @@ def start_from_backup(kubelet, client, backup):
         kubelet.down.clear()
         until(f"{goal} pod 0 does not restore again", is_whole)
         assert "bmV3" in client.keys() and "restored revision" not in log.read_text()[known:]
+
+    erase(0, 1, 2)
+    install(3, f"--values={work}/restore.json")
+    kubelet.down.clear()
+    until("pod 0 decides after the loss of all volumes",
+          lambda: re.search("restored revision|has already started", log.read_text()[known:]))
+    assert not (data / "MEMBER").exists() and "kubectl patch configmap store-restore" in log.read_text()[known:]
+    api("PATCH", "/api/v1/namespaces/default/configmaps/store-restore", {"data": None}, "application/merge-patch+json")
+    until("the same backup is restored again only on request", is_whole)
+    client.call("kv/put", key="bmV3")
 
     # The pods share the parent of their working folders. An absolute path could be mapped to their own /tmp.
     url, key = "file:../archive", work / "age.key"

@@ -70,7 +70,7 @@ archive:
   # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
   secretName: ""
 
-# If no pod has data, the cluster starts with the state in `file` or at `url`.
+# If no pod has data, the cluster starts with the state in `file` or at `url`. It uses the same values only once.
 restore:
   # The path of a backup in one of extraVolumeMounts.
   file: ""

@@ -1,3 +1,4 @@
+{{- $restores := or (.Values.restore).file (.Values.restore).url -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -18,6 +19,19 @@ rules:
     resources: [statefulsets/scale]
     resourceNames: [{{ include "jangada.name" . }}]
     verbs: [get]
+  {{- if $restores }}
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ include "jangada.name" . }}-restore]
+    verbs: [get, update]
+---
+# Pod 0 records here which backup it has restored. The record outlasts the volumes, so no backup is restored twice.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "jangada.name" . }}-restore
+  labels: {{- include "jangada.labels" . | nindent 4 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -176,6 +176,11 @@ abstract class ClientCommand implements Callable<Integer> {
         return spec.findOption(name) != null;
     }
 
+    /** Returns the values of an option as they were typed. */
+    final List<String> valuesOf(String option) {
+        return spec.findOption(option).originalStringValues();
+    }
+
     final PrintWriter out() {
         return spec.commandLine().getOut();
     }

@@ -3,9 +3,9 @@ package io.jangada.cli;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.cli.backup.ArchiveRestore;
 import io.jangada.cli.pod.FirstBackup;
+import io.jangada.cli.pod.KubernetesApi;
 import io.jangada.cli.pod.PodFolder;
 import io.jangada.cli.pod.PodName;
-import io.jangada.cli.pod.ReplicaCount;
 import io.jangada.cli.pod.SurplusRemoval;
 import io.jangada.server.command.ServerProcess;
 import io.jangada.server.config.ConfigException;
@@ -13,6 +13,8 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +52,7 @@ final class PodCommand extends ClientCommand {
     @Option(
             names = "--restore",
             paramLabel = "FILE|URL",
-            description = "Backup or archive with which pod 0 founds the cluster. It is read only if no pod has data.")
+            description = "Backup or archive with which pod 0 founds the cluster, once, if no pod has data.")
     private @Nullable String backup;
 
     @Mixin
@@ -62,7 +64,7 @@ final class PodCommand extends ClientCommand {
             throw new ConfigException("Cannot use --founding-port " + foundingPort + ": it must be from 1 to 65535.");
         }
         archive.check(backup != null && ArchiveUrl.isUrl(backup));
-        FirstBackup first = backup == null ? null : new FirstBackup(backup, archive);
+        FirstBackup first = backup == null ? null : new FirstBackup(backup, backupName(), archive);
         Settings fixed = new Settings();
         // Only PodFolder may found a cluster.
         fixed.put(Setting.INITIAL_CLUSTER_STATE, "existing", "jangada pod");
@@ -73,11 +75,17 @@ final class PodCommand extends ClientCommand {
                 .orElseThrow(() -> new ConfigException("Cannot run '" + config.name() + "' at "
                         + config.advertisePeerUrl() + " as a pod. Set name to the name of the pod, such as store-0, and"
                         + " initial-advertise-peer-urls to its DNS name, such as https://store-0.store-peers:2380."));
-        ReplicaCount replicas = new ReplicaCount(apiServer(), account, pod.set());
-        new PodFolder(pod, config, this::endpoints, replicas, foundingPort, first).prepare();
-        SurplusRemoval removal = new SurplusRemoval(pod, this::endpoints, replicas);
+        KubernetesApi kubernetes = new KubernetesApi(apiServer(), account, pod.set());
+        new PodFolder(pod, config, this::endpoints, kubernetes, foundingPort, first).prepare();
+        SurplusRemoval removal = new SurplusRemoval(pod, this::endpoints, kubernetes);
         removal.begin();
         return process.run(removal::beforeStop);
+    }
+
+    private String backupName() {
+        return Stream.of("--restore", "--time", "--revision", "--index", "--timeline")
+                .flatMap(option -> valuesOf(option).stream())
+                .collect(Collectors.joining(" "));
     }
 
     private static String apiServer() {

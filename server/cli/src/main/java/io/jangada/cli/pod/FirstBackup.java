@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * The backup with whose state pod 0 founds a cluster.
  *
  * @param source a file, or the URL of an archive
+ * @param name the source with the chosen moment and timeline
  */
-public record FirstBackup(String source, ArchiveRestore archive) {
+public record FirstBackup(String source, String name, ArchiveRestore archive) {
     private static final Logger LOG = LoggerFactory.getLogger(FirstBackup.class);
 
     /** Restores the backup into a folder, for a cluster whose only member is this server. Returns its identity. */

@@ -22,6 +22,7 @@ import io.jangada.storage.device.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A folder with an identity keeps it, unless a majority of its cluster confirms that the member was removed.
  *   <li>For an empty folder, {@link BootstrapRules} decide whether the pod waits, joins, or founds a cluster.
  *   <li>Only that founder reads the backup. The other pods get its state from the cluster.
+ *   <li>Kubernetes records the restore, so that the loss of all volumes does not bring that old state back.
  * </ul>
  *
  * @param backup the initial state of a new cluster; null for an empty store
@@ -48,11 +50,12 @@ public record PodFolder(
         PodName pod,
         ServerConfig config,
         Supplier<List<ServerEndpoint>> endpoints,
-        ReplicaCount replicas,
+        KubernetesApi kubernetes,
         int foundingPort,
         @Nullable FirstBackup backup) {
     private static final Logger LOG = LoggerFactory.getLogger(PodFolder.class);
     private static final String IDENTITY = ServerConfig.IDENTITY_FILE;
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
     /** A killed start can leave a folder with native code. */
     private static final String NO_DATA = "LOCK|" + IDENTITY + "\\.tmp|lost\\+found|library-jangada-\\d+";
@@ -88,7 +91,7 @@ public record PodFolder(
             Identity[] identity = new Identity[1];
             EmptyPodPort port = new EmptyPodPort(config.listenPeerUrl().bareHost(), foundingPort, pod);
             try (port) {
-                Attempts.repeat("become a member", ChronoUnit.FOREVER.getDuration(), () -> identity[0] = newMember());
+                Attempts.repeat("become a member", FOREVER, () -> identity[0] = newMember());
             }
             boolean founds = !identity[0].initial().isNone();
             if (founds && backup != null) {
@@ -127,6 +130,7 @@ public record PodFolder(
 
     /** Writes the identity last, so that the next start repeats the restore after a crash. */
     private void restore(FirstBackup source, Path folder) throws IOException {
+        Attempts.repeat("read the record of the restore", FOREVER, () -> requireUnused(source));
         Path staging = Path.of(RealDisk.open(folder.resolve(RESTORING)).location());
         RealDisk.open(folder).sync();
         Identity identity = source.restore(staging, config);
@@ -136,8 +140,18 @@ public record PodFolder(
             }
         }
         DurableFiles.syncFolder(staging);
+        Attempts.repeat("record the restore", FOREVER, () -> kubernetes.recordRestore(source.name()));
         new IdentityFile(folder).write(identity);
         FolderTree.delete(staging);
+    }
+
+    private void requireUnused(FirstBackup source) throws IOException {
+        if (kubernetes.wasRestored(source.name())) {
+            throw new StartException("cannot restore " + source.name() + ": this cluster has already started from it"
+                    + " once, so it can lack later writes. Set the restore values of the chart to the latest backup."
+                    + " To restore this one again, run: kubectl patch configmap " + kubernetes.recordName()
+                    + " -p '{\"data\":null}'");
+        }
     }
 
     /** Deletes all data. The file with this name is the last one, so that the next start continues after a crash. */
@@ -167,7 +181,7 @@ public record PodFolder(
     }
 
     private Identity newMember() throws IOException {
-        int count = replicas.read();
+        int count = kubernetes.replicas();
         if (pod.ordinal() >= count) {
             throw new IOException("the StatefulSet has only " + count + " replicas");
         }

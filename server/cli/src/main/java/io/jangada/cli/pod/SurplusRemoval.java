@@ -28,7 +28,7 @@ public final class SurplusRemoval {
 
     private final PodName pod;
     private final Supplier<List<ServerEndpoint>> endpoints;
-    private final ReplicaCount replicas;
+    private final KubernetesApi kubernetes;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "jangada-replicas");
         thread.setDaemon(true);
@@ -39,10 +39,10 @@ public final class SurplusRemoval {
     private int checks;
     private boolean failing;
 
-    public SurplusRemoval(PodName pod, Supplier<List<ServerEndpoint>> endpoints, ReplicaCount replicas) {
+    public SurplusRemoval(PodName pod, Supplier<List<ServerEndpoint>> endpoints, KubernetesApi kubernetes) {
         this.pod = pod;
         this.endpoints = endpoints;
-        this.replicas = replicas;
+        this.kubernetes = kubernetes;
     }
 
     /** Starts the regular checks. */
@@ -57,7 +57,7 @@ public final class SurplusRemoval {
         }
         timer.shutdown();
         try {
-            if (pod.isSurplus(pod.toString(), replicas.read())) {
+            if (pod.isSurplus(pod.toString(), kubernetes.replicas())) {
                 Attempts.repeat("leave the cluster", LEAVE_LIMIT, this::removeSurplus);
             }
         } catch (IOException | RuntimeException e) {
@@ -67,7 +67,7 @@ public final class SurplusRemoval {
 
     private void check() {
         try {
-            int count = replicas.read();
+            int count = kubernetes.replicas();
             if (count != checkedReplicas || ++checks % CHECKS_PER_LIST == 0) {
                 checkedReplicas = -1;
                 removeSurplus();
@@ -85,7 +85,7 @@ public final class SurplusRemoval {
     private void removeSurplus() throws IOException {
         try (RunningCluster cluster = RunningCluster.at(endpoints.get())) {
             // The count must be newer than the list. Otherwise, a member that has just joined could seem surplus.
-            int count = replicas.read();
+            int count = kubernetes.replicas();
             IOException failure = null;
             for (Member member : cluster.members()) {
                 if (pod.isSurplus(member.getName(), count)) {
