@@ -10,11 +10,13 @@ import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Settings;
 import io.jangada.server.config.StartException;
+import io.jangada.server.data.StartedFile;
 import io.jangada.server.observe.ProcessLog;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ public final class ServerProcess {
     private final ServerConfig config;
     private final boolean likeEtcd;
     private final @Nullable String notifySocket;
+    private final Optional<StartedFile> started;
     private final ProcessExit exit = new ProcessExit();
     private boolean printsEvents;
 
@@ -44,6 +47,9 @@ public final class ServerProcess {
         this.config = config;
         this.likeEtcd = likeEtcd;
         this.notifySocket = environment.get(SystemdNotification.VARIABLE);
+        this.started = Optional.ofNullable(environment.get(StartedFile.VARIABLE))
+                .filter(file -> !file.isEmpty())
+                .map(file -> new StartedFile(Path.of(file).toAbsolutePath()));
         LibraryDefaults.placeNativeCode(config.dataDir());
     }
 
@@ -90,7 +96,9 @@ public final class ServerProcess {
     }
 
     JangadaServer start() {
+        started.ifPresent(file -> file.check(config));
         JangadaServer server = JangadaServer.start(config, new Events());
+        started.ifPresent(StartedFile::create);
         if (likeEtcd) {
             // This line of etcd 3.3 needs no leader. Cluster launchers start the next member after it.
             LOG.info("listening for client requests on {}", addresses());

@@ -27,6 +27,7 @@ public final class EnvironmentSource {
             "JANGADA_MEMORY",
             "JANGADA_MVN",
             "JANGADA_RETRY_EXIT_CODE",
+            "JANGADA_STARTED_FILE",
             "JANGADA_ENDPOINTS",
             "JANGADA_CACERT",
             "JANGADA_CERT",

@@ -62,6 +62,27 @@ final class PackagedUnitTest {
     }
 
     @Test
+    void doesNotBootstrapInTheEmptyFolderOfAnUnmountedDisk() throws IOException {
+        ChildProcess first = awaitServing(start(1, 1));
+        run(1, "put", "key", "kept");
+        first.kill9();
+        Files.move(folder.resolve("n1"), folder.resolve("disk"));
+        Files.createDirectory(folder.resolve("n1"));
+
+        assertRestart(start(1, 1), false, "delete " + folder.resolve("n1.started"));
+
+        Files.delete(folder.resolve("n1"));
+        Files.move(folder.resolve("disk"), folder.resolve("n1"));
+        ChildProcess mounted = awaitServing(start(1, 1));
+        assertThat(run(1, "get", "key")).contains("kept");
+        mounted.kill9();
+
+        Files.move(folder.resolve("n1"), folder.resolve("disk"));
+        Files.delete(folder.resolve("n1.started"));
+        awaitServing(start(1, 1));
+    }
+
+    @Test
     void doesNotRestartAfterASplitBrainWhoseAdviceWorks() throws IOException {
         ChildProcess first = awaitServing(start(1, 1));
         run(1, "put", "key", "kept");
@@ -118,6 +139,13 @@ final class PackagedUnitTest {
         Map<String, String> environment = words("Environment").stream()
                 .map(word -> word.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        // Each data folder stands for one machine.
+        String data = flags.stream()
+                .filter(flag -> flag.startsWith("--data-dir"))
+                .findFirst()
+                .orElseThrow()
+                .split("=", 2)[1];
+        environment.replace("JANGADA_STARTED_FILE", data + ".started");
         ChildProcess server = ChildProcess.start(
                 ServerCommand.server(List.of(), flags), folder, environment, folder.resolve(started.size() + ".log"));
         started.add(server);
