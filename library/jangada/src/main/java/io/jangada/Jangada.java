@@ -132,6 +132,8 @@ public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<
      * with their data folders. The default is false: the folder could be a copy whose original still runs. With either
      * value, a node stays silent if its original answers. A node with an id can also confirm its move with a
      * {@link io.jangada.core.model.MembershipStep.Describe} for itself.
+     *
+     * <p>The setting confirms one move. If it stays set and the address of this node changes again, the start fails.
      */
     public Jangada<R> membersMoved(boolean value) {
         settings.moved = value;

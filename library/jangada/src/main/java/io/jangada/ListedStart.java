@@ -2,6 +2,7 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.Addresses;
 import io.jangada.api.internal.FirstIdentity;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.LogState;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a node with a {@link MemberList} its id, and each node the settings that it reports to other instances. */
 final class ListedStart {
+    private static final String MOVED = "MOVED-";
+
     private ListedStart() {}
 
     /**
@@ -97,6 +100,9 @@ final class ListedStart {
                         ? 0
                         : FirstIdentity.of(
                                 InitialState.metaOf(backup), site.owner().group(), List.of()));
+        if (folder != null) {
+            checkMove(shown, new MarkFiles(folder));
+        }
         if (list != null && folder != null) {
             checkOrigin(backup, ports, new FolderOrigin(folder, site.owner().group()));
         }
@@ -114,6 +120,27 @@ final class ListedStart {
                                         at -> InitialState.tested(backup, at, ports.snapshots(), folder, machine),
                                         applier),
                 folder == null ? null : new MarkFiles(folder));
+    }
+
+    /**
+     * Binds {@code membersMoved} to the address of the first start with it. A setting that stays in the configuration
+     * would otherwise confirm each later copy of the folder.
+     */
+    private static void checkMove(InstanceSettings settings, MarkFiles files) throws IOException {
+        String own = MOVED + Integer.toHexString(Addresses.key(settings.address()).hashCode());
+        String stored = files.list().stream()
+                .filter(name -> name.startsWith(MOVED))
+                .findFirst()
+                .orElse(null);
+        if (stored == null && settings.moved()) {
+            files.set(own, true);
+        } else if (stored != null && !settings.moved()) {
+            files.set(stored, false);
+        } else if (stored != null && !stored.equals(own)) {
+            throw new IOException("Cannot start at " + settings.address() + ": membersMoved is still set from a start"
+                    + " at another address, so " + files.location() + " may be a copy. If the member has moved again,"
+                    + " start it once without membersMoved (or jangada-group.moved), and then with it");
+        }
     }
 
     /** An instance with any code founds no group, and this one matches no survivor. */

@@ -96,6 +96,25 @@ class MovedMemberTest {
         awaitReady(List.of(rig.start(withMovedPeer(1)), rig.start(withMovedPeer(2))));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aForgottenConfirmationCoversNoCopyAtAnotherAddress(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        for (int start = 0; start < 2; start++) {
+            rig.start(builder(3, addresses.get(2), "n3").membersMoved(true));
+            rig.stopAll();
+        }
+        rig.copy("n3", "copy");
+
+        assertThatThrownBy(() -> rig.start(builder(3, newAddress, "copy").membersMoved(true)))
+                .hasMessageContainingAll(newAddress, "start it once without membersMoved");
+
+        rig.stopAll();
+        rig.start(builder(3, newAddress, "copy"));
+        rig.stopAll();
+        rig.start(builder(3, newAddress, "copy").membersMoved(true));
+    }
+
     private Jangada<Long> withMovedPeer(int id) throws IOException {
         return rig.replica(hosted, id, addresses.get(id - 1), "n" + id, machine())
                 .peer(3 - id, addresses.get(2 - id))
