@@ -372,7 +372,8 @@ public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<
 
     /**
      * Enables reads with {@link io.jangada.api.ReadLevel#LEASE}, which rely on the clocks of the nodes. The default is
-     * false. The same on all nodes.
+     * false. Such a read can be stale unless all nodes have this setting and the same {@link #timing}, because the
+     * leader computes its lease from its own settings.
      *
      * @see #clockDriftPercent
      */
