@@ -132,6 +132,8 @@ public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<
      * with their data folders. The default is false: the folder could be a copy whose original still runs. With either
      * value, a node stays silent if its original answers. A node with an id can also confirm its move with a
      * {@link io.jangada.core.model.MembershipStep.Describe} for itself.
+     *
+     * <p>The setting confirms one move. If it stays set and the address of this node changes again, the start fails.
      */
     public Jangada<R> membersMoved(boolean value) {
         settings.moved = value;
@@ -370,7 +372,8 @@ public final class Jangada<R extends @Nullable Object> extends ProtectedBuilder<
 
     /**
      * Enables reads with {@link io.jangada.api.ReadLevel#LEASE}, which rely on the clocks of the nodes. The default is
-     * false. The same on all nodes.
+     * false. Such a read can be stale unless all nodes have this setting and the same {@link #timing}, because the
+     * leader computes its lease from its own settings.
      *
      * @see #clockDriftPercent
      */
