@@ -480,9 +480,11 @@ public final class SchemaKeeper {
             fail(version.data(), "The migrations need a backup. Correct this, and restart the member: " + e, e);
             return CompletableFuture.completedFuture(null);
         }
-        String backup =
-                current.backups.get(name) + " on member " + node.status().raft().self();
-        LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, backup);
+        Path file = requireNonNull(current.backups.get(name));
+        LOG.info("Starting the migrations {}. The backup from before them is {}", fit.pending, file);
+        // The schema outlives the place of the folder, so it stores no path.
+        String backup = file.getFileName() + " in the data folder of member "
+                + node.status().raft().self();
         return current.writer
                 .apply(version, changes, rewrite.schemaAfter(backup).asChange())
                 .thenRun(() -> LOG.info("The migrations {} are complete", fit.pending));

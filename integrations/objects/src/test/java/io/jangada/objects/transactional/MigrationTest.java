@@ -160,7 +160,13 @@ final class MigrationTest {
 
         String refusal =
                 requireNonNull(catchThrowable(() -> group.start(0, one())).getMessage());
-        Path backup = Path.of(refusal.replaceFirst("(?s).*before it: (.*) on member.*", "$1"));
+        String name = refusal.replaceFirst("(?s).*before it: (.*) in the data folder of member.*", "$1");
+        assertThat(name).startsWith("replaced-");
+        Path backup = Stream.of("member1", "member2")
+                .map(member -> group.path(member).resolve(name))
+                .filter(Files::exists)
+                .findAny()
+                .orElseThrow();
         assertThat(ObjectSchema.of(two(true)).assertOpens(backup).users).hasSize(USERS);
         try (ObjectGroup earlier = new ObjectGroup(1)) {
             assertThat(earlier.start(0, one().node(node -> node.initialState(backup)))
