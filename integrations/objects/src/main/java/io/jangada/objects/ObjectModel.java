@@ -138,6 +138,7 @@ final class ObjectModel<S> {
         migrations.removeIf(
                 name -> requireNonNull(steps.get(name)).stream().allMatch(step -> step.kind() == Step.Kind.DROP));
         return new NewClasses(
+                release,
                 state,
                 initial,
                 commands,

@@ -48,19 +48,25 @@ public final class BackupConversion {
     public static SnapshotMeta restore(Path backup, StateMachine<?> target) throws IOException {
         SnapshotMeta meta = PortableSnapshot.verify(backup);
         try (InputStream in = Files.newInputStream(backup)) {
-            Backup pieces = PortableSnapshot.open(in).content();
-            target.restore(meta.index(), meta.term(), new ChunkStream() {
-                @Override
-                protected @Nullable ByteBuffer next() throws IOException {
-                    Backup.Piece piece = pieces.next(PIECE_BYTES);
-                    while (piece != null && piece.bytes().length == 0) {
-                        piece = pieces.next(PIECE_BYTES);
-                    }
-                    return piece == null ? null : ByteBuffer.wrap(piece.bytes());
-                }
-            });
+            restore(in, target);
             return meta;
         }
+    }
+
+    /** Restores a verified backup into a state machine. */
+    static void restore(InputStream in, StateMachine<?> target) throws IOException {
+        PortableSnapshot backup = PortableSnapshot.open(in);
+        Backup pieces = backup.content();
+        target.restore(backup.meta().index(), backup.meta().term(), new ChunkStream() {
+            @Override
+            protected @Nullable ByteBuffer next() throws IOException {
+                Backup.Piece piece = pieces.next(PIECE_BYTES);
+                while (piece != null && piece.bytes().length == 0) {
+                    piece = pieces.next(PIECE_BYTES);
+                }
+                return piece == null ? null : ByteBuffer.wrap(piece.bytes());
+            }
+        });
     }
 
     /** Gives the file its name only when it is complete and durable. */

@@ -11,6 +11,7 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.FolderBackups;
 import io.jangada.api.internal.MemberReports;
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.internal.ProgramLink;
 import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.CommandIntake;
@@ -20,6 +21,8 @@ import io.jangada.objects.outcome.Surroundings;
 import io.jangada.objects.schema.SchemaKeeper;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +56,9 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
     private final NewClasses classes;
     private final Duration readLimit;
     private final Surroundings surroundings;
+
+    /** Holds the copy of a backup during a rollback. */
+    private volatile Path scratchFolder = Path.of(System.getProperty("java.io.tmpdir"));
 
     private MovingNode(
             RaftNode<SessionReply<byte[]>> node,
@@ -88,7 +94,9 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
             OldFolder.prepare(folder.get(), classes, machine);
         }
         RaftNode<SessionReply<byte[]>> started = builder.start();
-        return around(started, (ReleaseGate) started, machine, classes, readLimit, surroundings);
+        MovingNode node = around(started, (ReleaseGate) started, machine, classes, readLimit, surroundings);
+        folder.ifPresent(data -> node.scratchFolder = data);
+        return node;
     }
 
     /** Wraps a node that runs this machine. It has no threads of its own, so a simulation can run it. */
@@ -232,6 +240,13 @@ public final class MovingNode extends ForwardingNode<SessionReply<byte[]>>
                 });
             });
         });
+    }
+
+    @Override
+    public Path rollBack(InputStream backup, Duration timeout) throws IOException {
+        try (FileChannel copy = PrivateFiles.temporary(scratchFolder)) {
+            return node().rollBack(new CheckedBackup(Objects.requireNonNull(backup, "backup"), copy, classes), timeout);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.RequestBindings;
 import io.jangada.objects.outcome.TableRows;
+import io.jangada.objects.schema.Release;
 import java.time.Instant;
 import java.util.Random;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param rowsOf returns the rows of a table
  */
 public record NewClasses(
+        Release release,
         Bindings.OfState state,
         Supplier<?> initial,
         RequestBindings commands,

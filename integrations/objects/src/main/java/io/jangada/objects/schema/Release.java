@@ -148,8 +148,26 @@ public final class Release {
      * @throws UnstorableException with all problems
      */
     Fit check(ObjectVersion version, long maxStateBytes, boolean readsAll, Consumer<TableSet.Change> changes) {
-        boolean hasSchema = Schema.rowIn(version.data()).length > 0
+        Fit fit = checkedFit(version, maxStateBytes, readsAll, changes);
+        if (!hasSchema(version)) {
+            adopted = fit;
+        }
+        return fit;
+    }
+
+    /** Fails as {@link #check} does, for data that this member does not have yet. */
+    public void checkBackup(ObjectVersion version, long maxStateBytes) {
+        Fit _ = checkedFit(version, maxStateBytes, false, change -> {});
+    }
+
+    private static boolean hasSchema(ObjectVersion version) {
+        return Schema.rowIn(version.data()).length > 0
                 || version.data().tables().isEmpty();
+    }
+
+    private Fit checkedFit(
+            ObjectVersion version, long maxStateBytes, boolean readsAll, Consumer<TableSet.Change> changes) {
+        boolean hasSchema = hasSchema(version);
         Fit fit = hasSchema ? requireNonNull(fitOf(version.data())) : new Fit(derived(version, Map.of()), false, this);
         requireNone(fit.problems);
         try {
@@ -162,7 +180,6 @@ public final class Release {
             if (!hasSchema) {
                 // A program of 0.7.0 can still name fields in discardFields that the data has lost long ago.
                 fit = rewrite.dropsNothing() ? new Fit(derived(version, schema.migrations()), false, this) : fit;
-                adopted = fit;
             }
         } catch (UnstorableException e) {
             throw new UnstorableException(messageFor(List.of(e.getMessage())), e);

@@ -27,6 +27,7 @@ import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -210,6 +211,43 @@ final class MigrationTest {
 
     private static Replicated.Builder<Counter> inCents() {
         return counter().migration("cents", m -> m.convert("Counter.value", Long.class, value -> 100 * value));
+    }
+
+    record Store(long value) implements Command<Counter, Long> {
+        @Override
+        public Long applyTo(Counter counter, CommandContext context) {
+            counter.value = value;
+            return value;
+        }
+    }
+
+    @Test
+    void aRollbackAcceptsOnlyABackupThatThisReleaseCanMigrate(@TempDir Path folder) throws IOException {
+        try (NumberedGroup single = new NumberedGroup(1)) {
+            Replicated<Counter> old = single.start(0, counter().commands(Store.class));
+            for (long value : List.of(0L, 4L)) {
+                old.execute(new Store(value)).join();
+                old.node().backup(folder.resolve("with " + value));
+            }
+            old.execute(new Store(2)).join();
+            Replicated<Counter> next = single.start(
+                    0, counter().migration("share", m -> m.convert("Counter.value", Long.class, value -> 100 / value)));
+            assertThat(next.execute(new Read()).join()).isEqualTo(50);
+
+            assertThatThrownBy(() -> rollBack(next, folder.resolve("with 0")))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Counter.value");
+            assertThat(next.execute(new Read()).join()).isEqualTo(50);
+
+            rollBack(next, folder.resolve("with 4"));
+            assertThat(next.execute(new Read()).join()).isEqualTo(25);
+        }
+    }
+
+    private static void rollBack(Replicated<?> leader, Path backup) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            leader.node().rollBack(in, Duration.ofMinutes(1));
+        }
     }
 
     @Test
