@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
+import io.jangada.objects.json.Defaults;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.RequestCodec;
@@ -84,8 +85,10 @@ final class CommandRun<S> implements CommandContext {
             }
             JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES);
             KeyedRequest keyed = KeyedRequest.takeFrom(json);
-            // A client of 0.7.0 omits empty fields, so only a stored command gets the defaults.
-            Command<S, ?> command = (Command<S, ?>) model.commands.read(json, null);
+            Defaults ofRows = RequestCodec.isComplete(request)
+                    ? model.release.forReading(call.data).ofState()
+                    : null;
+            Command<S, ?> command = (Command<S, ?>) model.commands.read(json, ofRows);
             if (keyed == null) {
                 CommandRun<S> run = new CommandRun<>(model, call, nowMillis, random);
                 return run.effect(run.apply(command), run.changes(call.data));

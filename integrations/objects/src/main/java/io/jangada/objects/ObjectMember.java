@@ -176,9 +176,10 @@ final class ObjectMember<S> {
 
     /** Lets the leader run a request exactly once, and returns its reply. */
     CompletableFuture<byte[]> submit(byte[] json) {
+        byte[] complete = RequestCodec.markedComplete(json);
         return delivery.isInListener()
-                ? ownSession.submit(RequestCodec.forLog(OutcomeMachine.LISTENER_COMMAND, json))
-                : callerSession.submit(RequestCodec.forLog(OutcomeMachine.COMMAND, json));
+                ? ownSession.submit(RequestCodec.forLog(OutcomeMachine.LISTENER_COMMAND, complete))
+                : callerSession.submit(RequestCodec.forLog(OutcomeMachine.COMMAND, complete));
     }
 
     /** Executes the session command of a remote client. */

@@ -38,7 +38,7 @@ public final class BindingScope {
     public enum Use {
         /** Keeps unknown fields. */
         ROW,
-        /** Refuses unknown fields unless they are empty. An absent field is empty. */
+        /** Refuses unknown fields unless they are empty. An absent field of a class without defaults is empty. */
         COMMAND,
         /** Skips unknown fields, and accepts shared objects and any collection. Also for events. */
         RESULT,
@@ -87,11 +87,11 @@ public final class BindingScope {
         this.defaults = defaults;
     }
 
-    /** Returns the stored value of a field, or its default. Returns null only in a scope without defaults. */
+    /** Returns the stored value of a field, or its default. Returns null if no schema covers its class. */
     @Nullable
     JsonNode fieldOf(FieldsBinding owner, JsonNode object, String field) {
         JsonNode value = object.get(field);
-        if (value == null && defaults != null) {
+        if (value == null && defaults != null && (use != Use.COMMAND || defaults.covers(owner))) {
             value = defaults.of(owner).get(field);
             if (value == null) {
                 throw UnstorableException.advising(Advice.noDefault(owner.name + "." + field));

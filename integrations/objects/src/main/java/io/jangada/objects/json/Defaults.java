@@ -25,6 +25,10 @@ public record Defaults(Map<Object, JsonNode> byClass) {
                 });
     }
 
+    boolean covers(Binding owner) {
+        return byClass.containsKey(owner);
+    }
+
     JsonNode of(Binding owner) {
         return byClass.getOrDefault(owner, MissingNode.getInstance());
     }

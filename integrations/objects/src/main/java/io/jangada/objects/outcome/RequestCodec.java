@@ -2,6 +2,7 @@ package io.jangada.objects.outcome;
 
 import io.jangada.session.SessionCommand;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Writes and parses requests and replies. Each has a character for its format, a letter, and JSON or text. */
 public final class RequestCodec {
@@ -75,7 +76,18 @@ public final class RequestCodec {
     }
 
     public static byte[] remoteCommand(byte[] json) {
-        return framed(FORMAT, COMMAND, json);
+        return framed(FORMAT, COMMAND, markedComplete(json));
+    }
+
+    /** Appends a space, which states that the JSON has all fields of its sender. A client of 0.7.0 omits empty ones. */
+    public static byte[] markedComplete(byte[] json) {
+        byte[] marked = Arrays.copyOf(json, json.length + 1);
+        marked[json.length] = ' ';
+        return marked;
+    }
+
+    public static boolean isComplete(byte[] request) {
+        return request[request.length - 1] == ' ';
     }
 
     public static byte[] remoteQuery(byte[] json) {
