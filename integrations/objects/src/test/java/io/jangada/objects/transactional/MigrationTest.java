@@ -27,6 +27,7 @@ import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.device.MemoryDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -160,7 +161,13 @@ final class MigrationTest {
 
         String refusal =
                 requireNonNull(catchThrowable(() -> group.start(0, one())).getMessage());
-        Path backup = Path.of(refusal.replaceFirst("(?s).*before it: (.*) on member.*", "$1"));
+        String name = refusal.replaceFirst("(?s).*before it: (.*) in the data folder of member.*", "$1");
+        assertThat(name).startsWith("replaced-");
+        Path backup = Stream.of("member1", "member2")
+                .map(member -> group.path(member).resolve(name))
+                .filter(Files::exists)
+                .findAny()
+                .orElseThrow();
         assertThat(ObjectSchema.of(two(true)).assertOpens(backup).users).hasSize(USERS);
         try (ObjectGroup earlier = new ObjectGroup(1)) {
             assertThat(earlier.start(0, one().node(node -> node.initialState(backup)))
@@ -204,6 +211,43 @@ final class MigrationTest {
 
     private static Replicated.Builder<Counter> inCents() {
         return counter().migration("cents", m -> m.convert("Counter.value", Long.class, value -> 100 * value));
+    }
+
+    record Store(long value) implements Command<Counter, Long> {
+        @Override
+        public Long applyTo(Counter counter, CommandContext context) {
+            counter.value = value;
+            return value;
+        }
+    }
+
+    @Test
+    void aRollbackAcceptsOnlyABackupThatThisReleaseCanMigrate(@TempDir Path folder) throws IOException {
+        try (NumberedGroup single = new NumberedGroup(1)) {
+            Replicated<Counter> old = single.start(0, counter().commands(Store.class));
+            for (long value : List.of(0L, 4L)) {
+                old.execute(new Store(value)).join();
+                old.node().backup(folder.resolve("with " + value));
+            }
+            old.execute(new Store(2)).join();
+            Replicated<Counter> next = single.start(
+                    0, counter().migration("share", m -> m.convert("Counter.value", Long.class, value -> 100 / value)));
+            assertThat(next.execute(new Read()).join()).isEqualTo(50);
+
+            assertThatThrownBy(() -> rollBack(next, folder.resolve("with 0")))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("Counter.value");
+            assertThat(next.execute(new Read()).join()).isEqualTo(50);
+
+            rollBack(next, folder.resolve("with 4"));
+            assertThat(next.execute(new Read()).join()).isEqualTo(25);
+        }
+    }
+
+    private static void rollBack(Replicated<?> leader, Path backup) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            leader.node().rollBack(in, Duration.ofMinutes(1));
+        }
     }
 
     @Test
