@@ -47,6 +47,7 @@ final class ServerLink {
     private @Nullable ClientConnection connection;
     private String problem = "it has not responded yet";
     private int failedConnections;
+    private boolean triedPlainText;
     private boolean closed;
 
     ServerLink(String address, long order, ClientContext client, ServerLinks owner) {
@@ -58,6 +59,7 @@ final class ServerLink {
 
     /** Looks up the host, whose addresses can change, and connects to it. */
     void connect() {
+        triedPlainText = plainNext;
         InetSocketAddress name = RemoteArguments.address(address);
         Network.BLOCKING.execute(client.network().guarded(() -> {
             Runnable next;
@@ -123,6 +125,11 @@ final class ServerLink {
     void disconnected(String reason) {
         boolean wasConnected = connection != null;
         connection = null;
+        if (plainNext && !triedPlainText && !closed) {
+            // The attempt has not failed until the server has also refused plain text.
+            connect();
+            return;
+        }
         if (!closed) {
             if (failedConnections == 0 || !reason.equals(problem)) {
                 LOG.warn("No connection to the server {}: {}", SafeText.escape(address), SafeText.escape(reason));

@@ -51,6 +51,14 @@ class RemoteServerTest {
     }
 
     @Test
+    void aClientThatAcceptsPlainTextConnectsToAServerWithoutTls() throws Exception {
+        InetSocketAddress server = group.serve(group.serverOf(1).insecure());
+        assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("acceptPlainText()");
+        RemoteClient<String> client = group.own(clientOf(server).acceptPlainText().connect());
+        assertThat(client.read(bytes("count")).join()).isEqualTo(bytes("0"));
+    }
+
+    @Test
     void aClientWithoutACommonVersionIsRefused() throws Exception {
         RawClient client = raw(serve(LIMITS));
         assertThat(client.ask(new FrameBody.Hello(2, 3, "default"))).asString().contains("version 1", "2 to 3");
