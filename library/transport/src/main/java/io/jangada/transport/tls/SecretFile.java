@@ -76,8 +76,9 @@ public final class SecretFile {
         try {
             Files.writeString(Files.createFile(file, PrivateFiles.fileAttributes(file)), text);
             DurableFiles.syncFile(file);
-        } catch (FileAlreadyExistsException e) {
-            throw new IOException("Cannot create " + file + ": it exists. Choose another name", e);
+        } catch (FileAlreadyExistsException _) {
+            // With this cause, FileErrors would add the remedy for a folder that cannot be created.
+            throw new IOException("Cannot create " + file + ": it exists. Choose another name");
         } catch (IOException e) {
             throw new IOException(FileErrors.explained("Cannot create " + file + ": " + e, e), e);
         }

@@ -115,7 +115,9 @@ class SecretFileTest {
         Path file = folder.resolve("new");
         SecretFile.create(file);
         String first = Files.readString(file);
-        assertThatThrownBy(() -> SecretFile.create(file)).hasMessageContaining("exists");
+        assertThatThrownBy(() -> SecretFile.create(file))
+                .hasMessageContaining("exists")
+                .hasNoCause();
         assertThat(file).hasContent(first);
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         SecretFile.create(folder.resolve("other"));
