@@ -106,7 +106,7 @@ final class Router {
     private String notFound() {
         return links.notFound(group)
                 + routes.stream()
-                        .filter(this::isForeign)
+                        .filter(each -> links.isSurveyed() && !isOfGroup(each))
                         .map(each -> ". " + foreign(each))
                         .collect(Collectors.joining());
     }
@@ -114,7 +114,7 @@ final class Router {
     private String foreign(Route route) {
         return "The server " + SafeText.escape(route.link.address) + " belongs to another group than other servers of"
                 + " this client" + (client.forHosts() ? " for the id " + group : "")
-                + ", so it gets no requests. If that lasts, correct the addresses of the client";
+                + ", so it gets no requests. If that lasts, correct the addresses of the client, and restart it";
     }
 
     /** Asks the other hosts whether they run the group, because it may have started or moved there. */

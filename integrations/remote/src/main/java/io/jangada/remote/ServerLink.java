@@ -47,6 +47,7 @@ final class ServerLink {
     private @Nullable ClientConnection connection;
     private String problem = "it has not responded yet";
     private int failedConnections;
+    private boolean reportsIdentity;
     private boolean closed;
 
     ServerLink(String address, long order, ClientContext client, ServerLinks owner) {
@@ -108,11 +109,22 @@ final class ServerLink {
     void viewArrived(ClientConnection from, GroupId group, NodeId node, FrameBody.View view) {
         boolean first = connection == null;
         connection = from;
-        identity = view.identity() == 0 ? identity : view.identity();
+        reportsIdentity = view.identity() != 0;
+        if (reportsIdentity && view.identity() != identity) {
+            owner.identityArrived(view.identity());
+            identity = view.identity();
+        }
         owner.viewArrived(this, group, node, view);
         // The link to the server of one group is ready with its first view, so that the client knows the leader.
         if (first) {
             connected(from);
+        }
+    }
+
+    /** Discards the identity if the server is disconnected, or if its node has failed or is empty. */
+    void discardStaleIdentity() {
+        if (connection == null || !reportsIdentity) {
+            identity = 0;
         }
     }
 

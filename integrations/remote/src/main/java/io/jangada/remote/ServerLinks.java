@@ -1,6 +1,7 @@
 package io.jangada.remote;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.session.SessionOptions;
@@ -55,12 +56,20 @@ final class ServerLinks {
 
     /**
      * Returns the identities that the servers of one group have reported. A configured server also counts while it is
-     * unreachable, so that an outage does not move the client to another group.
+     * unreachable, so that an outage does not move the client to another group that it has already seen.
      */
     Stream<Long> identities() {
         return links.values().stream()
                 .filter(link -> link.isConnected() || configured.contains(link.address))
                 .map(link -> link.identity);
+    }
+
+    /** A group that appears after the loss of servers can be their replacement, so they must not outnumber it. */
+    void identityArrived(long identity) {
+        if (!client.forHosts()
+                && links.values().stream().noneMatch(link -> FirstIdentity.continues(link.identity, identity))) {
+            links.values().forEach(ServerLink::discardStaleIdentity);
+        }
     }
 
     private void checkSurvey(ServerLink latest) {

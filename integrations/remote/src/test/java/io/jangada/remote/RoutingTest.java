@@ -8,6 +8,7 @@ import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ForwardingNode;
@@ -156,5 +157,36 @@ class RoutingTest {
         second.hold();
         survivor.heal();
         assertThat(read(client, "")).isEqualTo("node 3");
+    }
+
+    @Test
+    void aClientFollowsAGroupThatIsRestoredOnFewerServers() throws Exception {
+        RemoteClient<String> client = clientAfterLossOf(OWN, OTHER);
+        assertThat(client.read(bytes("")))
+                .succeedsWithin(Duration.ofSeconds(20))
+                .isEqualTo(bytes("node 3"));
+    }
+
+    @Test
+    void aClientDoesNotReturnToTheGroupFromBeforeARecovery() throws Exception {
+        RemoteClient<String> client = clientAfterLossOf(Succession.after(OWN, 0), OWN);
+        until(() -> failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(100)))
+                .toString()
+                .contains("restart it"));
+    }
+
+    /** Returns a client that has lost two servers of one group. A server of another group starts afterwards. */
+    private RemoteClient<String> clientAfterLossOf(long lost, long next) throws Exception {
+        FaultProxy first = member(1, 1, 1, lost, null);
+        FaultProxy second = member(2, 1, 1, lost, null);
+        FaultProxy later = member(3, 9, 3, next, null);
+        later.refuse();
+        RemoteClient<String> client = group.connect(first.address(), second.address(), later.address());
+        assertThat(read(client, "")).isEqualTo("node 1");
+        first.refuse();
+        second.refuse();
+        failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(300)));
+        later.heal();
+        return client;
     }
 }
