@@ -56,7 +56,7 @@
     <jangada.published.versions>remove</jangada.published.versions>
 
     <!-- Only in tests: a client with another implementation of HTTP/2. -->
-    <armeria.version>1.44.0</armeria.version>
+    <armeria.version>1.43.1</armeria.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.54.0</errorprone.version>
