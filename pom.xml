@@ -92,7 +92,7 @@
     <spring-security.version>7.2.1</spring-security.version>
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
-    <jetcd.version>0.8.8</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
     <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->
