@@ -127,7 +127,8 @@ final class ListedStart {
      * would otherwise confirm each later copy of the folder.
      */
     private static void checkMove(InstanceSettings settings, MarkFiles files) throws IOException {
-        String own = MOVED + Integer.toHexString(Addresses.key(settings.address()).hashCode());
+        String own =
+                MOVED + Integer.toHexString(Addresses.key(settings.address()).hashCode());
         String stored = files.list().stream()
                 .filter(name -> name.startsWith(MOVED))
                 .findFirst()

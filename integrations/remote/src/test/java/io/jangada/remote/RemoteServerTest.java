@@ -54,7 +54,8 @@ class RemoteServerTest {
     void aClientThatAcceptsPlainTextConnectsToAServerWithoutTls() throws Exception {
         InetSocketAddress server = group.serve(group.serverOf(1).insecure());
         assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("acceptPlainText()");
-        RemoteClient<String> client = group.own(clientOf(server).acceptPlainText().connect());
+        RemoteClient<String> client =
+                group.own(clientOf(server).acceptPlainText().connect());
         assertThat(client.read(bytes("count")).join()).isEqualTo(bytes("0"));
     }
 

@@ -40,7 +40,9 @@ public record KubernetesApi(String server, Path account, String set) {
 
     boolean wasRestored(String backup) throws IOException {
         JsonObject data = restoreRecord(null).getAsJsonObject("data");
-        return data != null && data.has(RESTORED) && data.get(RESTORED).getAsString().equals(backup);
+        return data != null
+                && data.has(RESTORED)
+                && data.get(RESTORED).getAsString().equals(backup);
     }
 
     void recordRestore(String backup) throws IOException {
