@@ -88,7 +88,16 @@ final class CommandRun<S> implements CommandContext {
             Defaults ofRows = RequestCodec.isComplete(request)
                     ? model.release.forReading(call.data).ofState()
                     : null;
-            Command<S, ?> command = (Command<S, ?>) model.commands.read(json, ofRows);
+            Command<S, ?> command;
+            try {
+                command = (Command<S, ?>) model.commands.read(json, ofRows);
+            } catch (UnstorableException e) {
+                if (keyed == null || !keyed.isUsed(call.data, nowMillis)) {
+                    throw e;
+                }
+                // A rejection would report that the first call had no effect either.
+                return CommandEffect.none(keyed.incomparable("with other classes"));
+            }
             if (keyed == null) {
                 CommandRun<S> run = new CommandRun<>(model, call, nowMillis, random);
                 return run.effect(run.apply(command), run.changes(call.data));

@@ -84,15 +84,28 @@ record KeyedRequest(String key, long lifetimeMillis) {
         row.get(reply);
         boolean isMigrated =
                 reply.length == 0 || steps != MigrationHistory.stepsIn(data).size();
-        String start = "A command with the idempotency key \"" + key + "\" has succeeded";
+        String start = succeeded();
         if (Arrays.equals(first, digest)) {
             // After a migration, the result can have dropped values, or values with another meaning.
             return isMigrated ? Reply.NO_RESULT.withText(start + " before a migration. Query its result") : reply;
         } else if (isMigrated) {
-            return Reply.UNKNOWN.withText(start + " before a migration, and cannot be compared with this one, which"
-                    + " has not run again. Query the state before you use a new key");
+            return incomparable("before a migration");
         }
         return Reply.KEY_REUSED.withText(start + ", and this command differs from it. Use a new key for each request");
+    }
+
+    boolean isUsed(TableSet data, long nowMillis) {
+        return KeyRows.find(data, key, nowMillis) != null;
+    }
+
+    /** Returns the reply to a command that may or may not repeat the first one. */
+    byte[] incomparable(String circumstance) {
+        return Reply.UNKNOWN.withText(succeeded() + " " + circumstance + ", and cannot be compared with this one, which"
+                + " has not run again. Query the state before you use a new key");
+    }
+
+    private String succeeded() {
+        return "A command with the idempotency key \"" + key + "\" has succeeded";
     }
 
     /** Returns the changes that store the key with the reply to its first command. */

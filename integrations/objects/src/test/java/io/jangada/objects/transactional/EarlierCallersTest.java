@@ -4,6 +4,7 @@ import static io.jangada.objects.transactional.ObjectGroup.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.CommandRejectedException;
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
@@ -22,6 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EarlierCallersTest {
     static final class One {
         record Item(String name) {}
+
+        static final class Shop {
+            final Map<String, One.Item> items = new Table<>();
+        }
 
         record Put(One.Item item) implements Command<Object, Integer> {
             @Override
@@ -64,6 +69,28 @@ final class EarlierCallersTest {
             assertThat(client.execute(put).join()).isEqualTo(7);
             assertThat(client.execute("key", put).join()).isEqualTo(7);
             assertThat(client.execute(new Put(new Item("pen", 0), 0)).join()).isZero();
+        }
+    }
+
+    @Test
+    void theRetryOfASuccessfulCommandIsNotRejectedAfterAMigration() throws IOException {
+        String address = FreePorts.addresses(1).getFirst();
+        One.Put put = new One.Put(new One.Item("pen"));
+        Replicated.Builder<One.Shop> earlier =
+                Replicated.transactional(One.Shop::new).commands(One.Put.class);
+        group.start(0, earlier).execute("used", put).join();
+
+        group.start(
+                0,
+                Replicated.transactional(Shop::new)
+                        .commands(Put.class)
+                        .migration("stock", m -> m.fill("Item.stock", () -> 7))
+                        .serve(address));
+        try (ReplicatedClient<Shop> client = ReplicatedClient.start(List.of(address))) {
+            assertThat(failureOf(client.execute("used", put)))
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("has succeeded");
+            assertThat(failureOf(client.execute("unused", put))).isInstanceOf(CommandRejectedException.class);
         }
     }
 }
