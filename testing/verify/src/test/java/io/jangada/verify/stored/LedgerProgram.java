@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated object with a migration, an index, keyed calls, repeating commands, jobs, and undelivered events.
- * The first part has the classes in {@link Old}, and the tail has their migration. The fixtures contain the names of
- * these classes and of their fields. A backup is a folder of {@link ScheduledBackups}.
+ * A replicated object with a migration, an index, keyed calls, repeating commands, jobs, and undelivered events. The
+ * first part has the classes in {@link Old}, and the tail has their migration. The fixtures contain the names of these
+ * classes and of their fields. A backup is a folder of {@link ScheduledBackups}.
  */
 final class LedgerProgram implements Program {
     private static final Duration CENTURY = Duration.ofDays(36_500);
