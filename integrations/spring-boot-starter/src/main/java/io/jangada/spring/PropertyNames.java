@@ -31,7 +31,7 @@ record PropertyNames(ConfigurableEnvironment environment) {
             | JANGADA(\\w*_)?(SERVICE_(HOST|PORT\\w*)|PORT_\\d+_(TCP|UDP|SCTP)\\w*)
             | JANGADA_(
                 # The launcher and the command line
-                ARGUMENTS|HOME|JAVA|JAVA_OPTS|MEMORY|MVN|CLI_JAR|SERVER_JAR
+                ARGUMENTS|HOME|JAVA|JAVA_OPTS|MEMORY|MVN|CLI_JAR|SERVER_JAR|STARTED_FILE
                 | ADMIN|ADMIN_SECRET|(ADMIN_)?(CACERT|CERT|KEY)|ENDPOINTS|USER|PASSWORD
                 # The server
                 | NAME|DATA_DIR|WAL_DIR|MEMBERS_MOVED|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT|SLOW_REQUEST|CORS|FLOOD_SHARE
