@@ -95,6 +95,9 @@ final class GroupProgram implements Program {
                 .network(network)
                 .directory(fixture.data().resolve(address.substring(0, 2)))
                 .requestTimeout(Fixture.LIMIT);
+        if (fixture.has("moved")) {
+            node.membersMoved(true);
+        }
         if (Files.exists(fixture.backup())) {
             node.initialState(fixture.backup());
         }
