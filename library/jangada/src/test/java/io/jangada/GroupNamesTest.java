@@ -71,6 +71,7 @@ class GroupNamesTest {
             "OwnAddress",
             "NamedListener",
             "PeerSurvey",
+            "Router",
             "IncomingConnection",
             "IncomingConnections",
             "MemberDirectory",
