@@ -19,6 +19,7 @@ final class Subscribers {
 
     private final Key key;
     private final Set<Watch> watches = new LinkedHashSet<>();
+    private volatile int count;
     /** The last events that a watch has read, which the others probably need too. It does not keep their values. */
     private volatile WeakReference<Run> recent = new WeakReference<>(null);
 
@@ -52,6 +53,23 @@ final class Subscribers {
 
     Set<Watch> watches() {
         return watches;
+    }
+
+    void add(Watch watch) {
+        watches.add(watch);
+        count = watches.size();
+    }
+
+    /** Returns whether this has removed the last watch. */
+    boolean remove(Watch watch) {
+        boolean removed = watches.remove(watch);
+        count = watches.size();
+        return removed && watches.isEmpty();
+    }
+
+    /** Returns the number of watches. Thread-safe. */
+    int count() {
+        return count;
     }
 
     /** Returns the last run if it is the beginning of these events, and otherwise null. Thread-safe. */

@@ -277,6 +277,11 @@ public final class Watch implements AutoCloseable {
         return next.sub() != 0 && !closed;
     }
 
+    /** Returns the number of open watches with the same range and the same choice of previous versions. */
+    public int watchesOfRange() {
+        return subscribers.count();
+    }
+
     /** Returns the revision at which this watch has started. */
     public long startRevision() {
         return startRevision;

@@ -94,7 +94,7 @@ public final class Watches {
                 });
                 long next = startRevision <= 0 ? current + 1 : startRevision;
                 watch = new Watch(this, all, listener, next, view.meta().compactRevision(), current);
-                all.watches().add(watch);
+                all.add(watch);
             }
         }
         return watch;
@@ -103,7 +103,7 @@ public final class Watches {
     void remove(Watch watch) {
         synchronized (this) {
             Subscribers all = watch.subscribers();
-            if (all.watches().remove(watch) && all.watches().isEmpty()) {
+            if (all.remove(watch)) {
                 subscribers.remove(all.key());
                 index.remove(all);
                 active = !subscribers.isEmpty();
@@ -136,9 +136,7 @@ public final class Watches {
 
     /** Returns the number of open watches. */
     public synchronized long count() {
-        return subscribers.values().stream()
-                .mapToLong(all -> all.watches().size())
-                .sum();
+        return subscribers.values().stream().mapToLong(Subscribers::count).sum();
     }
 
     /** Returns the number of watches that have not caught up with the store. */

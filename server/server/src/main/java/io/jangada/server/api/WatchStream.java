@@ -23,11 +23,9 @@ import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -56,13 +54,14 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private static final long RECENT_BYTES = 2 << 20;
 
     /** After these, the client gets its events, and requests that have arrived come before the other watches. */
-    private static final int DELIVERIES_PER_TURN = 256;
+    private static final int DELIVERIES_PER_TURN = DeliveryQueue.CROWD;
 
     private final WatchService service;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
-    /** The watches that may have changes to deliver. */
-    private final Set<ClientWatch> queue = new LinkedHashSet<>();
+    private final DeliveryQueue<ClientWatch> queue;
+    /** A write that changes no watched key does not wake the watches that wait for it. */
+    private final Retry afterWrite = new Retry(1);
 
     private final ChangedWatches changed = new ChangedWatches();
     private final ProgressReports progress = new ProgressReports();
@@ -83,6 +82,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     WatchStream(WatchService service, StreamObserver<WatchResponse> observer, OpenStreams streams) {
         super(observer, streams, service.backend());
         this.service = service;
+        this.queue = new DeliveryQueue<>(call()::nanoTime, service.store()::revision, this::crowdsMayWait);
+    }
+
+    /** A progress report needs a moment at which no watch has changes. */
+    private boolean crowdsMayWait() {
+        return progress.requestedAt == 0 && service.backend().requests().pendingProposals() > 0;
     }
 
     @Override
@@ -217,7 +222,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     private void enqueue(ClientWatch watch) {
         if (watches.get(watch.id()) == watch && watch.enqueue()) {
-            queue.add(watch);
+            queue.add(watch, watch.position().watchesOfRange());
         }
     }
 
@@ -242,8 +247,11 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                     ready();
                     return;
                 }
-                ClientWatch watch =
-                        unfinished != null ? unfinished : queue.iterator().next();
+                ClientWatch watch = unfinished != null ? unfinished : queue.next();
+                if (watch == null) {
+                    afterWrite.schedule();
+                    break;
+                }
                 queue.remove(watch);
                 if (watch.position().readsStore()) {
                     readOnOtherThread(watch::pendingBytes, bytes -> reserve(watch, bytes, true));
@@ -407,6 +415,28 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         }
     }
 
+    /** Continues the stream after a delay. */
+    private final class Retry {
+        private final long delayMillis;
+        private boolean scheduled;
+
+        Retry(long delayMillis) {
+            this.delayMillis = delayMillis;
+        }
+
+        void schedule() {
+            if (!scheduled) {
+                scheduled = true;
+                eventLoop().schedule(this::run, delayMillis, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void run() {
+            scheduled = false;
+            ready();
+        }
+    }
+
     /** The progress reports: for the whole stream on request, and periodically for idle watches. */
     private final class ProgressReports {
         /** The store's revision when the client requested a report; 0 if it waits for none. */
@@ -415,7 +445,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         /** The time before which the watches are not checked for a report again. */
         private long nextCheckNanos = call().nanoTime();
 
-        private boolean retryScheduled;
+        private final Retry retry = new Retry(RETRY_MILLIS);
         private @Nullable Future<?> periodic;
 
         /** Reports the progress of the whole stream if the client has requested it and has received all changes. */
@@ -426,7 +456,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             if (watches.size() > FEW_WATCHES) {
                 long now = call().nanoTime();
                 if (now - nextCheckNanos < 0) {
-                    retrySoon();
+                    retry.schedule();
                     return;
                 }
                 nextCheckNanos = now + RETRY_MILLIS * 1_000_000;
@@ -450,21 +480,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                 send(response(NO_ID, revision));
             } else {
                 // The store is about to call the listener of a watch.
-                retrySoon();
-            }
-        }
-
-        private void retrySoon() {
-            if (!retryScheduled) {
-                retryScheduled = true;
-                eventLoop()
-                        .schedule(
-                                () -> {
-                                    retryScheduled = false;
-                                    ready();
-                                },
-                                RETRY_MILLIS,
-                                TimeUnit.MILLISECONDS);
+                retry.schedule();
             }
         }
 
