@@ -2,6 +2,9 @@
 # Java loads all classes of an archive at its start, so commands have a smaller one of their own.
 # shellcheck shell=bash disable=SC2154
 
+# With stored profiles, Java otherwise waits 100 or 250 times as long to optimize a method that the training hardly ran.
+profile_options=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1)
+
 # Sets 'archive', and the 'archive_options' with which Java uses it. It is valid for one Java and one build.
 # The argument is 'server' or 'client'.
 find_archive() {
@@ -18,7 +21,7 @@ find_archive() {
   if has_archive && ! [[ $chosen =~ -Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded) ]]; then
     # If the archive does not fit, for example because of other options, Java starts without it and without a warning.
     archive_options=("-XX:AOTCache=$archive" '-Xlog:cds*=off' '-Xlog:aot*=off')
-    [ "$1" != server ] || archive_options+=("-Djangada.rocksdb.folder=$archive.lib")
+    [ "$1" != server ] || archive_options+=("-Djangada.rocksdb.folder=$archive.lib" "${profile_options[@]}")
   fi
 }
 
@@ -41,6 +44,8 @@ train_server() {
   mkdir lib
   # Only the optimizing compiler causes profiles.
   tune_compiler
+  # A Java that rejects these options gets no archive, and so still starts servers.
+  options+=("${profile_options[@]}")
   # Useful profiles need a long run, which would delay each build of the source tree.
   [[ $server_jar != */java/jangada-server.jar ]] || options+=(-Djangada.training.updates=200)
   "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC -Djangada.rocksdb.folder=lib \
