@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,17 +119,43 @@ class GroupTimeTest {
         int last = (int) Group.idOf(leader).value();
         setError(last, millis);
         assertThat(errorOf(last % 3 + 1)).isZero();
-        for (int other : List.of(last % 3 + 1, (last + 1) % 3 + 1)) {
-            MembershipChange removal = MembershipChange.of(new MembershipStep.Remove(NodeId.of(other)));
-            group.passUntil(leader.changeMembership(removal, Duration.ofMinutes(1))::isDone);
-        }
-        assertThat(leader.status().raft().currentMembership().voters()).hasSize(1);
+        leaveOneVoter(leader, MembershipStep.Remove::new);
         for (int survey = 0; survey < 2; survey++) {
             group.pass(61_000);
             assertThat(errorOf(last)).isZero();
         }
         setError(last, 2_000);
         assertThat(errorOf(last)).isEqualTo(2_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastVoterDoesNotKeepTheTimeOfALateNotice(boolean arrivesAfterTheChange) {
+        LocalNode<String> leader = group.elect();
+        int last = (int) Group.idOf(leader).value();
+        assertThat(errorOf(last)).isZero();
+        long sentMillis = TODAY + group.nowNanos / Group.MILLISECOND;
+        group.pass(7_000);
+        if (arrivesAfterTheChange) {
+            leaveOneVoter(leader, MembershipStep.Demote::new);
+        }
+        group.redeliver(
+                new StateNotice(NodeId.of(last % 3 + 1), NodeId.of(last), StateNotice.Kind.CLOCK, 0, 0, sentMillis));
+        group.settle();
+        if (!arrivesAfterTheChange) {
+            leaveOneVoter(leader, MembershipStep.Demote::new);
+        }
+        group.pass(61_000);
+        assertThat(errorOf(last)).isZero();
+    }
+
+    private void leaveOneVoter(LocalNode<String> leader, Function<NodeId, MembershipStep> step) {
+        int last = (int) Group.idOf(leader).value();
+        for (int other : List.of(last % 3 + 1, (last + 1) % 3 + 1)) {
+            MembershipChange change = MembershipChange.of(step.apply(NodeId.of(other)));
+            group.passUntil(leader.changeMembership(change, Duration.ofMinutes(1))::isDone);
+        }
+        assertThat(leader.status().raft().currentMembership().voters()).hasSize(1);
     }
 
     @Test

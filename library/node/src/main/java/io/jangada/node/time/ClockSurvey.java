@@ -52,13 +52,16 @@ public final class ClockSurvey implements Duty {
         }
     }
 
+    /** The bases of this node and of the group, at a time when it had several voters. */
+    private record Comparison(long ownBase, long groupBase) {}
+
     private final GroupTime time;
     private final Clock clock;
     private final long firstId;
     private final Map<NodeId, Answer> answers = new HashMap<>();
     private @Nullable Long agreedBase;
-    /** The base of this node when several voters last agreed; null once its clock is set while it is the only voter. */
-    private @Nullable Long comparedBase;
+    /** The latest comparison; null once the clock of this node is set while it is the only voter. */
+    private @Nullable Comparison compared;
 
     private boolean open;
     private long startNanos;
@@ -82,7 +85,7 @@ public final class ClockSurvey implements Duty {
             answer(notice, base, turn);
         } else if (notice.id() == AGREED) {
             if (turn.members().isMember(notice.from())) {
-                agree(base, turn);
+                learn(base, turn);
             }
         } else if (agreedBase != null || notice.format() == 0) {
             // The id of a query holds the time at which this node has sent it.
@@ -97,7 +100,7 @@ public final class ClockSurvey implements Duty {
     /** A query has the agreed time of its sender, or 0. That time falls behind while a machine is suspended. */
     private void answer(StateNotice query, long agreedBySender, Turn turn) {
         if (agreedBase == null && query.value() != 0 && turn.members().isMember(query.from())) {
-            agree(agreedBySender, turn);
+            learn(agreedBySender, turn);
         } else if (agreedMillis(turn) > query.value() + TOLERANCE_MILLIS) {
             StatePeers.send(turn, query.from(), Kind.CLOCK, AGREED, 0, agreedMillis(turn));
         }
@@ -107,23 +110,40 @@ public final class ClockSurvey implements Duty {
         StatePeers.send(turn, query.from(), Kind.CLOCK, query.id(), hasAgreed, Math.max(0, millis));
     }
 
-    private void agree(long base, Turn turn) {
+    /** A late message looks like a fast clock of this node. Only a survey, with its round trips, tells them apart. */
+    private void learn(long base, Turn turn) {
+        long ownBase = clock.epochMillis() - millis(clock.nanoTime());
+        if (base >= ownBase - TOLERANCE_MILLIS) {
+            agree(ownBase, base, turn);
+            return;
+        }
+        agreedBase = base;
+        if (turn.members().voters().size() > 1 && !isCompared(ownBase)) {
+            time.ask();
+        }
+    }
+
+    private void agree(long ownBase, long base, Turn turn) {
         agreedBase = base;
         if (turn.members().voters().size() > 1) {
-            comparedBase = clock.epochMillis() - millis(clock.nanoTime());
+            compared = new Comparison(ownBase, base);
         }
+    }
+
+    private boolean isCompared(long ownBase) {
+        return compared != null && Math.abs(ownBase - compared.ownBase) <= TOLERANCE_MILLIS;
     }
 
     /** Returns the correction that an only voter keeps if former voters have outvoted its clock, and otherwise 0. */
     private long keptCorrection(long ownBase, Turn turn) {
         boolean alone = turn.members().voters().size() == 1 && turn.members().isVoter(turn.self());
-        if (!alone || agreedBase == null || comparedBase == null) {
+        if (!alone || compared == null) {
             return 0;
-        } else if (Math.abs(ownBase - comparedBase) > TOLERANCE_MILLIS) {
-            comparedBase = null;
+        } else if (!isCompared(ownBase)) {
+            compared = null;
             return 0;
         }
-        return Math.abs(agreedBase - ownBase) > TOLERANCE_MILLIS ? agreedBase - ownBase : 0;
+        return Math.abs(compared.groupBase - ownBase) > TOLERANCE_MILLIS ? compared.groupBase - ownBase : 0;
     }
 
     private long agreedMillis(Turn turn) {
@@ -210,7 +230,7 @@ public final class ClockSurvey implements Duty {
                 .orElse(median);
         boolean inDoubt = previous == null && later - earlier > TOLERANCE_MILLIS;
         if (!inDoubt) {
-            agree(base, turn);
+            agree(ownBase, base, turn);
             if (previous == null || Math.abs(base - previous) > TOLERANCE_MILLIS) {
                 turn.members().members().stream()
                         .filter(member -> !member.equals(turn.self()))

@@ -99,7 +99,7 @@ public final class GroupTime {
         future.fail(RequestErrors.overloaded());
     }
 
-    private void ask() {
+    void ask() {
         if (!asks) {
             asks = true;
             inbox.wake();
