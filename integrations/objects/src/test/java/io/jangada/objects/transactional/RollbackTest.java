@@ -314,13 +314,11 @@ final class RollbackTest {
         List<Long> ids = new CopyOnWriteArrayList<>();
         OutboxListener<Object> listener = (id, event) -> ids.add(id);
         Supplier<Replicated.Builder<One.Shop>> announcing =
-                () -> one().commands(Announce.class).onEvent(Announce.class, listener::onEvent);
+                () -> one().commands(Announce.class).onEvent(Announce.class, listener);
         group.start(0, announcing.get()).read(shop -> 0).join();
         Replicated<Two.Shop> newer = group.start(
                 0,
-                two().commands(Announce.class)
-                        .onEvent(Announce.class, listener::onEvent)
-                        .deliverEventsWhile(() -> false));
+                two().commands(Announce.class).onEvent(Announce.class, listener).deliverEventsWhile(() -> false));
         newer.execute(new Two.Pay(1)).join();
         newer.execute(new Announce("first")).join();
         newer.execute(new Two.Pay(5)).join();
@@ -337,8 +335,8 @@ final class RollbackTest {
                 0,
                 Replicated.transactional(Two.Shop::new)
                         .commands(Two.Remind.class)
-                        .onEvent(Announce.class, listener::onEvent)
-                        .onEvent(Two.Paid.class, listener::onEvent));
+                        .onEvent(Announce.class, listener)
+                        .onEvent(Two.Paid.class, listener));
         until(() -> again.pendingEvents(9).join().isEmpty());
         assertThat(ids).isEqualTo(emitted.subList(1, 4));
     }
