@@ -281,7 +281,8 @@ final class TableIndexTest {
 
         Replicated<Shop> shop = group.start(0, indexed());
         assertThat(shop.read(state -> keys(state.byEmail.find("ana"))).join()).containsExactly(1L, 2L, 3L);
-        assertThat(failureOf(shop.read(state -> state.byEmail.get("ana")))).hasMessageContaining("rows 1 and 2");
+        assertThat(failureOf(shop.read(state -> state.byEmail.get("ana") != null)))
+                .hasMessageContaining("rows 1 and 2");
         assertThat(failureOf(shop.read(state -> state.byCity.count("a")))).hasMessageContaining("row 2");
         assertThat(failureOf(shop.execute(new Put(4, "ana", "a")))).hasMessageContaining("unique");
         Stream.of(new Put(2, "ana", "a"), new Put(2, "bo", "a"), new Put(3, "cy", "a"))

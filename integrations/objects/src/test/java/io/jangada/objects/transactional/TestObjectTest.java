@@ -176,7 +176,7 @@ final class TestObjectTest {
                 .isInstanceOf(CommandTooLargeException.class);
         assertThatThrownBy(() -> club.execute((state, context) -> 1)).isInstanceOf(CommandRejectedException.class);
         assertThatThrownBy(() -> club.read(state -> List.of().getFirst())).isInstanceOf(CommandFailedException.class);
-        club.read(state -> state.names.remove(0));
+        club.read(state -> state.names.remove(0) != null);
 
         assertThat(club.<Map<Integer, String>>read(state -> state.names)).containsOnlyKeys(0, 1);
         assertThat(ticks()).isZero();
