@@ -170,26 +170,43 @@ public final class ChaosRun {
         }
     }
 
-    /** An unreachable holder has a longer lease than all in the backup, and than the wait of a new group. */
+    /**
+     * An unreachable holder has a longer lease than all in the backup, and than the wait of a new group. It is a
+     * member, because a remote client gets no lock with such a lease.
+     */
     private void restoreUnderLongLease(byte[] state) {
         Duration lease = Duration.ofSeconds(chance.between(10, 25));
         ClientTimes times = new ClientTimes(lease, TIMES.requestTimeout(), Duration.ZERO);
-        VirtualProcess process = new VirtualProcess(group.time);
-        new VirtualInstance(group, INSTANCES + 1, process, times, ledger).claim("long", 1, true);
-        runUntil(group.time.now() + chance.between(100, 2_000) * MILLI);
-        group.network.isolate(NodeId.of(INSTANCES + 1));
+        int holder = group.leader().orElseThrow().number % VirtualGroup.SIZE + 1;
+        instance(holder).process.kill();
+        start(holder, times);
+        Claim held = instance(holder).claim("long", 1, true).claim();
+        runUntil(group.time.now() + chance.between(2_000, 4_000) * MILLI);
+        if (ledger.violations.isEmpty() && !held.token().isDone()) {
+            ledger.violations.add("a member with a long lease is not served");
+        }
+        group.network.isolate(NodeId.of(holder));
         for (int left = 1 + chance.below(2); left > 0; left--) {
             group.leader().ifPresent(leader -> restore(leader, state));
             runUntil(group.time.now() + chance.between(10, 1_500) * MILLI);
         }
-        int restarted = 1 + chance.below(INSTANCES);
+        int restarted = anyExcept(holder);
         instance(restarted).process.kill();
         start(restarted);
-        HolderLedger.Holder next = instance(1 + chance.below(INSTANCES)).claim("long", 1, true);
+        HolderLedger.Holder next = instance(anyExcept(holder)).claim("long", 1, true);
         runUntil(group.time.now() + lease.plusSeconds(10).toNanos());
         if (ledger.violations.isEmpty() && !next.claim().token().isDone()) {
             ledger.violations.add("a waiter is not served after a restore");
         }
+        instance(holder).process.kill();
+        group.network.heal(NodeId.of(holder));
+        start(holder);
+        // Remote clients have missed renewals at that member, and the next scenario needs their leases.
+        runUntil(group.time.now() + 5_000 * MILLI);
+    }
+
+    private int anyExcept(int number) {
+        return (number + chance.below(INSTANCES - 1)) % INSTANCES + 1;
     }
 
     private void runUntil(long nanos) {
@@ -203,13 +220,17 @@ public final class ChaosRun {
     }
 
     private void start(int number) {
+        start(number, TIMES);
+    }
+
+    private void start(int number, ClientTimes times) {
         VirtualProcess process = new VirtualProcess(group.time, chance.pick(RATES), !restoring && timeChecks == null);
         if (timeChecks != null) {
             timeChecks.setClock(number, process);
         } else {
             process.shiftWallClock(restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000));
         }
-        VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
+        VirtualInstance instance = new VirtualInstance(group, number, process, times, ledger);
         instances.put(number, instance);
         instance.work(history);
         instance.stopping = group.time.now() >= CHAOS;
