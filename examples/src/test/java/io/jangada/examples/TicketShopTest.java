@@ -71,7 +71,7 @@ final class TicketShopTest {
 
         List<String> free = shop.read(TicketShop::freeSeats).text().lines().toList();
         assertThat(free).hasSize(499).allMatch(line -> line.endsWith(" 5200"));
-        long paid = shop.read(state -> state.seats.firstEntry().getValue().cents);
+        long paid = shop.read(state -> state.seats.sequencedValues().getFirst().cents);
         assertThat(paid).isEqualTo(5_000);
     }
 

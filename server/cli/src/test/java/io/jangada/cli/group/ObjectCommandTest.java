@@ -1,6 +1,7 @@
 package io.jangada.cli.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,7 +114,7 @@ final class ObjectCommandTest {
     /** Two releases of one state. */
     static final class Before {
         static final class Club {
-            final Map<String, User> users = new Table<>();
+            final Map<String, Before.User> users = new Table<>();
         }
 
         record User(int age) {}
@@ -121,7 +122,7 @@ final class ObjectCommandTest {
 
     static final class After {
         static final class Club {
-            final Map<String, User> users = new Table<>();
+            final Map<String, After.User> users = new Table<>();
         }
 
         record User(int age, double score) {}
@@ -345,7 +346,9 @@ final class ObjectCommandTest {
             assertThat(member.read(state -> state.notes.size()).join()).isEqualTo(6_001);
         }
         assertThat(run(0, "get", "notes", "--limit", 3)).hasLineCount(3).endsWith(note(1));
-        assertThat(members.getLast().read(state -> state.byText.get("text 7")).join())
+        assertThat(members.getLast()
+                        .read(state -> requireNonNull(state.byText.get("text 7")))
+                        .join())
                 .isEqualTo(Map.entry(7L, "text 7"));
     }
 

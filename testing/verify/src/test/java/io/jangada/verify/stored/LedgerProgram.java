@@ -49,16 +49,16 @@ final class LedgerProgram implements Program {
         record Account(int euros) {}
 
         static final class Ledger implements Book {
-            final Table<String, Account> rows = new Table<>();
+            final Table<String, Old.Account> rows = new Table<>();
 
             @Override
-            public Visit job(String part) {
-                return new Visit(part);
+            public Old.Visit job(String part) {
+                return new Old.Visit(part);
             }
 
             @Override
             public void open(String name, long amount) {
-                rows.put(name, new Account((int) amount));
+                rows.put(name, new Old.Account((int) amount));
             }
 
             @Override
@@ -67,9 +67,9 @@ final class LedgerProgram implements Program {
             }
         }
 
-        record Visit(String part) implements Visiting<Ledger, Account> {
+        record Visit(String part) implements Visiting<Old.Ledger, Old.Account> {
             @Override
-            public Map<String, Account> rows(Ledger ledger) {
+            public Map<String, Old.Account> rows(Old.Ledger ledger) {
                 return ledger.rows;
             }
         }
