@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.config.Options;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.Message;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -74,8 +77,9 @@ class GroupTimeTest {
         setError(1, -HOUR);
         group.restart(NodeId.of(1));
         long untilNanos = group.nowNanos + Group.MILLISECOND;
-        group.lost =
-                message -> message instanceof StateNotice notice && notice.id() == 0 && group.nowNanos < untilNanos;
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice notice
+                && notice.id() == 0
+                && group.nowNanos < untilNanos;
         assertThat(errorOf(1)).isZero();
     }
 
@@ -101,6 +105,23 @@ class GroupTimeTest {
         assertThat(errorOf(1)).isZero();
         setError(2, millis);
         assertThat(errorOf(2)).isEqualTo(millis);
+    }
+
+    @Test
+    void aSlowAnswerDoesNotOutvoteAClockThatIsSlightlyAhead() {
+        group = start(2, 0);
+        group.elect();
+        setError(1, 20);
+        List<Message> answers = new ArrayList<>();
+        group.lost = message -> ExtensionCodec.decode(message) instanceof StateNotice
+                && message.to().value() == 1
+                && answers.add(message);
+        CompletableFuture<Instant> time = group.node(1).groupTime();
+        group.settle();
+        group.pass(900);
+        group.redeliver(answers.getFirst());
+        group.settle();
+        assertThat(time).isCompletedWithValue(Instant.ofEpochMilli(TODAY + group.nowNanos / Group.MILLISECOND + 20));
     }
 
     @Test
@@ -171,7 +192,7 @@ class GroupTimeTest {
         setError(2, HOUR);
         setError(3, HOUR);
         group.lost = message -> {
-            assertThat(message).isNotInstanceOf(StateNotice.class);
+            assertThat(ExtensionCodec.decode(message)).isNotInstanceOf(StateNotice.class);
             return false;
         };
         group.pass(61_000);

@@ -8,6 +8,7 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.api.Timers;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
@@ -158,7 +159,7 @@ class ReplicatedTimersTest {
         group.settle();
         assertThat(set).isCompleted();
         group.lost = message -> {
-            assertThat(message).isNotInstanceOf(StateNotice.class);
+            assertThat(ExtensionCodec.decode(message)).isNotInstanceOf(StateNotice.class);
             return false;
         };
         group.pass(80_000);

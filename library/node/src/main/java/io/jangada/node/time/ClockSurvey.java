@@ -48,7 +48,7 @@ public final class ClockSurvey implements Duty {
 
         /** A delay must not make a right clock look wrong. Otherwise, the lower bound lets no timer run early. */
         long comparedWith(long ownBase) {
-            return lowest <= ownBase && ownBase <= highest ? ownBase : lowest;
+            return ownBase <= highest + TOLERANCE_MILLIS ? Math.max(lowest, Math.min(ownBase, highest)) : lowest;
         }
     }
 
