@@ -56,9 +56,8 @@ public final class LogWriter implements LogHead.Sink, Closeable {
 
     /** Secures the disk space for these entries and any other change. See {@link SegmentWriter#allocate}. */
     public void allocate(List<Entry> entries, long otherBytes) throws IOException {
-        segments.allocate(otherBytes
-                + LogHead.maxBytesOf(
-                        entries, LogHead.bodyLimit(files.allocator().segmentBytes())));
+        int bodyLimit = LogHead.bodyLimit(files.allocator().segmentBytes());
+        segments.allocate(otherBytes + LogHead.maxBytesOf(entries, bodyLimit), 0);
     }
 
     /** Returns whether {@link #appendCheckpoint} may write a record. */

@@ -118,9 +118,10 @@ public final class SegmentWriter implements Closeable {
      * Secures the disk space for this number of bytes until the next sync, in this segment or in the next one. So only
      * a write of zeros meets a full disk, and never a write of records.
      *
+     * @param spareBytes the further room that a new segment gets
      * @throws DiskFullException if that space is missing. The writer is still usable then
      */
-    public void allocate(long bytes) throws IOException {
+    public void allocate(long bytes, long spareBytes) throws IOException {
         long to = buffer.end() + bytes + Mark.ROOM;
         boolean fits = canAppend(bytes);
         if (fits && to <= allocatedTo) {
@@ -134,7 +135,7 @@ public final class SegmentWriter implements Closeable {
             zero(Math.max(Blocks.startOf(capacity - 1), buffer.end() + Mark.ROOM), capacity);
         }
         if (!fits) {
-            allocator.awaitNext(bytes + Mark.ROOM, plenty);
+            allocator.awaitNext(bytes + spareBytes + Mark.ROOM, plenty);
         }
         allocatedTo = plenty ? to + MEASURED_BYTES : to;
     }

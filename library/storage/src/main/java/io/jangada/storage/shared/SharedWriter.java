@@ -120,7 +120,8 @@ public final class SharedWriter implements Closeable {
     public void allocate(List<Entry> entries, int syncCount) throws IOException {
         int bodyLimit = LogHead.bodyLimit(files.allocator().segmentBytes());
         segments.allocate(
-                LogHead.maxBytesOf(entries, bodyLimit) + (long) syncCount * (Blocks.BYTES + tables.maxSize()));
+                LogHead.maxBytesOf(entries, bodyLimit) + (long) syncCount * (Blocks.BYTES + tables.maxSize()),
+                Blocks.BYTES + (long) TABLES_PER_SEGMENT * tables.maxSize());
     }
 
     /** Returns whether {@link #appendCheckpoint} changes the log. */

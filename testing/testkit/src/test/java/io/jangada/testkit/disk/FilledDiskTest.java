@@ -122,6 +122,31 @@ class FilledDiskTest {
         }
     }
 
+    /** With many groups, the room for tables makes the next segment larger than usual. */
+    @Test
+    void aSharedLogSecuresTheSpaceOfALargerSegment() throws IOException {
+        for (int groups = 10; groups <= 70; groups += 10) {
+            BlockDisk disk = new BlockDisk(new SimDisk("sim"));
+            SharedLog log = SharedLog.open(disk, ScriptRun.OWNER, OPTIONS.withSegmentBytes(16 << 10));
+            for (int group = 2; group <= groups; group++) {
+                log.open(new GroupId(group), new MemoryDisk()).close();
+            }
+            Storage first = log.open(GroupId.FIRST, new MemoryDisk());
+            for (int index = 1; index <= ENTRIES; index++) {
+                disk.full = true;
+                try {
+                    first.write(batch(index, 100));
+                } catch (DiskFullException e) {
+                    disk.full = false;
+                    first.write(batch(index, 100));
+                }
+                disk.full = false;
+                first.sync();
+            }
+            assertThat(first.read(ENTRIES, ENTRIES, 1)).hasSize(1);
+        }
+    }
+
     @Test
     void aSyncThatFailsForLackOfSpaceEndsTheLog() throws IOException {
         SimDisk device = new SimDisk("sim");
