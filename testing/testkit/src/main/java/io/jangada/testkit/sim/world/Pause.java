@@ -126,6 +126,7 @@ public final class Pause {
         Task outer = inTurn;
         inTurn = part;
         openTurns++;
+        long startNanos = world.scheduler().now();
         try {
             long nowNanos = clock.nanoTime();
             afterCall();
@@ -133,6 +134,10 @@ public final class Pause {
         } finally {
             inTurn = outer;
             openTurns--;
+            // A paused turn can only end after the turns of other nodes that were paused later.
+            if (world.scheduler().now() != startNanos) {
+                pausedFor(0);
+            }
         }
     }
 
