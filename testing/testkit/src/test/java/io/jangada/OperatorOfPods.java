@@ -58,11 +58,14 @@ final class OperatorOfPods {
         }
     }
 
-    /** With a wrong digest, all members are suspects and send no snapshot. Only a corrected release heals that. */
+    /**
+     * With a wrong digest, all members are suspects and send no snapshot. Only a corrected release heals that, and not
+     * one without a digest.
+     */
     private boolean waitsForSuspect() {
         List<OperatedMachine> running = world.running();
         return running.stream()
-                .filter(pod -> pod.release == Release.UNORDERED_DIGEST)
+                .filter(pod -> pod.release == Release.UNORDERED_DIGEST || pod.release == Release.WITHOUT_DIGEST)
                 .map(OperatedMachine::status)
                 .filter(status -> status.isSuspect(status.raft().self()))
                 .anyMatch(suspect -> running.stream()
