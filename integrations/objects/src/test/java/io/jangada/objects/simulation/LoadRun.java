@@ -164,11 +164,13 @@ final class LoadRun {
         long dueNanos = time.now() + SECOND;
         threads.runUntil(() -> false, random.between(500, 1_300) * MILLI);
         boolean endsJvm = disturbance == Disturbance.CALL_ENDS_JVM || disturbance == Disturbance.TIMER_ENDS_JVM;
-        long delayNanos = (endsJvm ? 2 : 1) * DELAY_NANOS;
+        // After a crash, the announcements of 200 calls start with small groups, and alternate with the timers.
+        long delayNanos = (endsJvm ? 2 : 1) * DELAY_NANOS + (disturbance == Disturbance.CRASH ? SECOND : 0);
 
         // Each kind has at least half of the leader's time.
         Set<Integer> rejected = call(calls, 2 * callNanos * calls + delayNanos);
-        assertThat(rejected).as("the rejected calls").hasSizeLessThanOrEqualTo(endsJvm ? (calls + 7) / 8 : 0);
+        // An announced group is rejected as a whole. Its size starts at 1, and at most doubles.
+        assertThat(rejected).as("the rejected calls").hasSizeLessThanOrEqualTo(endsJvm ? (calls + 1) / 2 : 0);
         List<Integer> harmless = IntStream.rangeClosed(-timers, -1)
                 .filter(id -> id != victim || !endsJvm)
                 .boxed()
