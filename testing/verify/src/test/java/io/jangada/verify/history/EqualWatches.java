@@ -7,6 +7,7 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /**
  * Equal watches on one stream, more than a server delivers in one turn. All must receive the same number of events. The
@@ -17,8 +18,11 @@ final class EqualWatches implements StreamObserver<WatchResponse> {
 
     private final long[] events = new long[WATCHES];
     private boolean ended;
+    private BooleanSupplier serverRuns = () -> false;
 
-    void start(Channel channel, long startRevision) {
+    /** @param serverRuns is needed because a simulated connection does not report the end of its server */
+    void start(Channel channel, long startRevision, BooleanSupplier serverRuns) {
+        this.serverRuns = serverRuns;
         WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
                 .setKey(GrpcEndpoint.bytes(WatchedRange.ALL.start()))
                 .setRangeEnd(GrpcEndpoint.bytes(WatchedRange.ALL.end()))
@@ -35,7 +39,8 @@ final class EqualWatches implements StreamObserver<WatchResponse> {
     String reasonToWait() {
         long most = Arrays.stream(events).max().orElseThrow();
         long late = Arrays.stream(events).filter(count -> count < most).count();
-        return ended || late == 0 ? "" : late + " equal watches of one stream have not received " + most + " events";
+        boolean waits = late > 0 && !ended && serverRuns.getAsBoolean();
+        return waits ? late + " equal watches of one stream have not received " + most + " events" : "";
     }
 
     @Override

@@ -89,7 +89,8 @@ final class KvLoad {
             KvMember member = cluster.pick();
             equalWatches.start(
                     new SimConnection(member, cluster, SimCall.ROOT, 0),
-                    member.store().revision() + 1);
+                    member.store().revision() + 1,
+                    () -> cluster.members().contains(member));
         }
     }
 
