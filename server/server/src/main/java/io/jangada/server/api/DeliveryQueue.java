@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryQueue<W> {
     static final int CROWD = 64;
 
-    /** After this time, a watch of a crowd goes first, so that neither writes nor other watches can starve it. */
+    /** After this time, a watch of a crowd waits for no write, and takes turns with the other watches. */
     static final long MAX_WAIT_NANOS = 20_000_000;
 
     private final LongSupplier nanoTime;
@@ -35,6 +35,7 @@ final class DeliveryQueue<W> {
     private long served;
 
     private long servedRevision;
+    private boolean otherWasLast;
 
     /**
      * @param revision returns the revision of the store
@@ -59,12 +60,14 @@ final class DeliveryQueue<W> {
     @Nullable
     W next() {
         Map.Entry<W, Long> first = crowds.firstEntry();
-        if (first != null && nanoTime.getAsLong() - first.getValue() >= MAX_WAIT_NANOS) {
-            return first.getKey();
-        } else if (!others.isEmpty()) {
+        boolean late = first != null && nanoTime.getAsLong() - first.getValue() >= MAX_WAIT_NANOS;
+        otherWasLast = hasOthers() && !(late && otherWasLast);
+        if (otherWasLast) {
             return others.getFirst();
         } else if (first == null) {
             return null;
+        } else if (late) {
+            return first.getKey();
         }
         long current = revision.getAsLong();
         served = current == servedRevision ? served + 1 : 1;
@@ -76,6 +79,11 @@ final class DeliveryQueue<W> {
         if (!others.remove(watch)) {
             crowds.remove(watch);
         }
+    }
+
+    /** Returns whether a watch is queued that belongs to no crowd. */
+    boolean hasOthers() {
+        return !others.isEmpty();
     }
 
     boolean isEmpty() {

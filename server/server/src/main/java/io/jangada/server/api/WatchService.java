@@ -16,7 +16,10 @@ import io.jangada.server.api.message.EventEncoder;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** The Watch service. Each call carries any number of watches. */
@@ -30,6 +33,7 @@ final class WatchService {
     private final int maxFragmentBytes;
     private final Duration progressInterval;
     private final EventEncoder encoder = new EventEncoder();
+    private final Map<EventLoop, CrowdTurns> crowdTurns = new ConcurrentHashMap<>();
 
     /** The previous result of {@link #encodedHeader}, which the next watch probably needs too. */
     private volatile EncodedHeader recent = new EncodedHeader(-1, -1, Bytes.EMPTY);
@@ -84,6 +88,10 @@ final class WatchService {
             recent = known;
         }
         return known.bytes().array();
+    }
+
+    CrowdTurns crowdTurns(EventLoop eventLoop) {
+        return crowdTurns.computeIfAbsent(eventLoop, CrowdTurns::new);
     }
 
     EventEncoder encoder() {

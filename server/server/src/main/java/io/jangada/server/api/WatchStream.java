@@ -397,6 +397,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private final class ChangedWatches {
         private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean scheduled = new AtomicBoolean();
+        private boolean awaitsCrowdTurn;
 
         /** Thread-safe. One task of the event loop serves all watches that have changes by then. */
         void add(ClientWatch watch) {
@@ -411,7 +412,15 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             for (ClientWatch watch = notified.poll(); watch != null; watch = notified.poll()) {
                 enqueue(watch);
             }
-            ready();
+            if (queue.hasOthers()) {
+                ready();
+            } else if (!awaitsCrowdTurn) {
+                awaitsCrowdTurn = true;
+                service.crowdTurns(eventLoop()).add(() -> {
+                    awaitsCrowdTurn = false;
+                    ready();
+                });
+            }
         }
     }
 

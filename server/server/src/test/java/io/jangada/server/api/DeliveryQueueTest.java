@@ -52,11 +52,17 @@ class DeliveryQueueTest {
     }
 
     @Test
-    void neitherAStuckWriteNorOtherWatchesStarveTheCrowd() {
+    void aStuckWriteDoesNotStarveTheCrowd() {
         writing = true;
-        queue.add(OTHER, 1);
         nowNanos += MAX_WAIT_NANOS;
-        assertThat(serve()).hasSize(WATCHES + 1).endsWith(WATCHES - 1, OTHER);
+        assertThat(serve()).isEqualTo(numbers(0, WATCHES));
+    }
+
+    @Test
+    void aLateCrowdAndTheOtherWatchesTakeTurns() {
+        nowNanos += MAX_WAIT_NANOS;
+        numbers(-3, 0).forEach(watch -> queue.add(watch, 1));
+        assertThat(serve()).hasSize(WATCHES + 3).startsWith(-3, 0, -2, 1, -1, 2, 3);
     }
 
     private List<Integer> serve() {

@@ -13,6 +13,7 @@ import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.WatchCancelRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest;
@@ -21,13 +22,18 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchProgressRequest;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.watch.Watch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -182,6 +188,39 @@ class WatchServiceTest {
                     .extracting(event -> event.getPrevKv().getVersion())
                     .isEqualTo(id % 2 == 0 ? Collections.nCopies(changes, 0L) : versions(0, changes - 1));
         });
+    }
+
+    @Test
+    void aWatchPassesTheStreamsOfACrowd() throws InterruptedException {
+        int crowd = 300;
+        WatchGrpc.WatchStub streams = port.client().build(WatchGrpc.WatchStub.class);
+        for (int id = 1; id <= crowd; id++) {
+            streams.watch(received).onNext(create("a").withId(id).build());
+            received.next();
+        }
+        requests.onNext(create("b").build());
+        received.next();
+        // The barrier runs on the event loop of the connection, which afterwards finds all streams notified.
+        port.node().inNextBarrier(() -> putAndAwaitListeners("a", "b"));
+        kv.range(RangeRequest.newBuilder().setKey(bytes("a")).build());
+        List<Long> ids =
+                received.next(crowd + 1).stream().map(WatchResponse::getWatchId).toList();
+        assertThat(ids).doesNotHaveDuplicates();
+        assertThat(ids.indexOf(0L)).isBetween(0, crowd / 2);
+    }
+
+    /** The store calls the listeners in the order of the changes. */
+    private void putAndAwaitListeners(String... keys) {
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        try (Watch last = port.store().watches().open(Bytes.of("last"), Bytes.EMPTY, 0, false, () -> {
+            called.complete(null);
+        })) {
+            last.poll(1);
+            Stream.concat(Stream.of(keys), Stream.of("last"))
+                    .map(key -> new io.jangada.kv.model.PutRequest(Bytes.of(key), Bytes.EMPTY, 0, false, false, false))
+                    .forEach(put -> port.node().propose(KvCommands.encode(put)));
+            called.orTimeout(1, TimeUnit.MINUTES).join();
+        }
     }
 
     @Test
