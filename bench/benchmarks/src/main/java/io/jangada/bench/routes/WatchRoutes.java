@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /** Measures how soon watches receive events. Each row has its own key, whose watches stay open. */
@@ -30,27 +31,33 @@ final class WatchRoutes {
                 EtcdClient other = new EtcdClient(
                         List.of(cluster.clientPort(cluster.client().leaderIndex())))) {
             GrpcConnection leader = cluster.client().leader();
-            WatchedKey crowded = WatchedKey.open(leader, "crowded", 1, CROWD);
-            WatchedKey spread = WatchedKey.open(leader, "spread", 100, CROWD / 100);
-            WatchedKey single = WatchedKey.open(other.leader(), "single", 1, 1);
+            WatchedKey crowded = WatchedKey.open(() -> leader, "crowded", 1, CROWD);
+            WatchedKey spread = WatchedKey.open(() -> leader, "spread", 100, CROWD / 100);
+            int port = cluster.clientPort(cluster.client().leaderIndex());
+            WatchedKey apart = WatchedKey.open(() -> cluster.client().connect(port, null, null), "apart", CROWD, 1);
+            WatchedKey single = WatchedKey.open(other::leader, "single", 1, 1);
             rows.rate("one put, until 1,000 watches have it", 1, (_, _) -> crowded.put(1));
             rows.rate("32 puts in a row, until 1,000 watches have them", 1, (_, _) -> crowded.put(BURST));
             rows.rate("one put, until 1,000 watches on 100 streams have it", 1, (_, _) -> spread.put(1));
+            rows.rate("32 puts in a row, until 1,000 connections have them", 1, (_, _) -> apart.put(BURST));
             rows.rate("one put, until one watch has it", 1, (_, _) -> single.put(1));
             rows.rate("32 puts in a row, until one watch has them", 1, (_, _) -> single.put(BURST));
-            rows.add((time, out) -> {
-                ClosedLoop crowd = ClosedLoop.timed((_, _) -> crowded.put(1), 1, time);
-                Histogram nanos = ClosedLoop.timed((_, _) -> single.put(1), 1, time)
-                        .await()
-                        .nanos();
-                crowd.await();
-                String row = "one put, until its watch has it, beside a crowded key";
-                out.lower(row, "ms, mean", nanos.getMean() / 1e6);
-                out.lower(row, "ms, p99", nanos.getValueAtPercentile(99) / 1e6);
-            });
+            addBeside(rows, "one put, until its watch has it, beside a crowded key", single, crowded);
+            addBeside(rows, "one put, until its watch has it, beside 1,000 connections", single, apart);
             addReplay(leader, rows);
             rows.measure();
         }
+    }
+
+    private static void addBeside(RouteRows rows, String row, WatchedKey single, WatchedKey crowded) {
+        rows.add((time, out) -> {
+            ClosedLoop crowd = ClosedLoop.timed((_, _) -> crowded.put(1), 1, time);
+            Histogram nanos =
+                    ClosedLoop.timed((_, _) -> single.put(1), 1, time).await().nanos();
+            crowd.await();
+            out.lower(row, "ms, mean", nanos.getMean() / 1e6);
+            out.lower(row, "ms, p99", nanos.getValueAtPercentile(99) / 1e6);
+        });
     }
 
     private static void addReplay(GrpcConnection leader, RouteRows rows) throws InterruptedException {
@@ -89,18 +96,18 @@ final class WatchRoutes {
     }
 
     private record WatchedKey(CheckedCalls calls, ByteString key, WatchProgress progress) {
-        static WatchedKey open(GrpcConnection server, String name, int streams, int watchesEach) {
+        static WatchedKey open(Supplier<GrpcConnection> server, String name, int streams, int watchesEach) {
             ByteString key = ByteString.copyFromUtf8(name);
             WatchProgress progress = new WatchProgress(streams * watchesEach);
             CompletableFuture<?> created = progress.expect(1);
             for (int i = 0; i < streams; i++) {
-                GrpcConnection.Stream stream = stream(server, progress);
+                GrpcConnection.Stream stream = stream(server.get(), progress);
                 for (int watch = 1; watch <= watchesEach; watch++) {
                     stream.send(create(key, i * watchesEach + watch, 0));
                 }
             }
             created.join();
-            return new WatchedKey(new CheckedCalls(server), key, progress);
+            return new WatchedKey(new CheckedCalls(server.get()), key, progress);
         }
 
         /** Sends each put after the answer to the previous one, and completes when all watches have all events. */
