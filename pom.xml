@@ -20,6 +20,7 @@
   <modules>
     <module>bom</module>
     <module>testing/support</module>
+    <module>testing/pool</module>
     <module>library/core</module>
     <module>library/api</module>
     <module>library/node</module>
@@ -43,7 +44,6 @@
     <module>server/server</module>
     <module>server/embedded</module>
     <module>server/cli</module>
-    <module>deploy</module>
     <module>testing/labs</module>
     <module>testing/verify</module>
     <module>bench/benchmarks</module>
@@ -95,8 +95,8 @@
     <jetcd.version>0.8.7</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
-    <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->
-    <jangada.excluded.tags>slow | release | long</jangada.excluded.tags>
+    <!-- The profile `ci` also runs the tag `process`, .ci/release the tag `release`, and the profile `long` all tests. -->
+    <jangada.excluded.tags>process | release | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
     <!-- Scales the number of seeds of all random tests. CI runs 100 percent. -->
@@ -522,6 +522,61 @@
       </build>
     </profile>
     <profile>
+      <!-- The archives and the Debian package. No test needs them, so only a build without tests has this profile by default. -->
+      <id>archives</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <modules>
+        <module>deploy</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- The pool calls Surefire in place of Maven, so that no module waits for the tests of another. -->
+      <id>test-pool</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <properties>
+        <!-- Otherwise, a module would be published before its tests have run. -->
+        <installAtEnd>true</installAtEnd>
+        <deployAtEnd>true</deployAtEnd>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>io.jangada</groupId>
+            <artifactId>jangada-test-pool</artifactId>
+            <version>${project.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Other Raft libraries, for ./jangada bench with the option compare. No other build downloads them. -->
       <id>compare</id>
       <modules>
@@ -529,7 +584,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Tests that the option "-Dtest" names run even if they have the tag `slow` or `release`, with all seeds and their output. -->
+      <!-- Tests that the option "-Dtest" names run even if they have the tag `process` or `release`, with all seeds and their output. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -544,7 +599,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds the formatter, the linters, the null checks, the slow tests and all seeds: mvn -Pci verify -->
+      <!-- Adds the formatter, the linters, the null checks, the tests with the tag `process` and all seeds: mvn -Pci verify -->
       <id>ci</id>
       <properties>
         <jangada.excluded.tags>release | long</jangada.excluded.tags>

@@ -46,19 +46,32 @@ install_test_tools() {
     mvn -version || { echo "Cannot run Maven. Install JDK 25 and Maven 3.10."; exit 1; }
 }
 
-log=$(mktemp)
+logs=$(mktemp -d)
+log=$logs/stage
 summary=()
-trap 'rm -f "$log"; step summary; printf "%s\n" "${summary[@]}"' EXIT
+trap 'print_summary; rm -rf "$logs"' EXIT
 
-# Runs the command after the title, and adds its time and the totals of its Maven tests to the summary.
+print_summary() {
+    if [ -s "$logs/classes" ]; then
+        step "the 20 slowest test classes"
+        LC_ALL=C sort -rn "$logs/classes" | awk 'NR <= 20 { printf "%6d s  %s\n", $1, $2 }'
+    fi
+    step summary
+    printf '%s\n' "${summary[@]}"
+}
+
+# Runs the command after the title, and adds its times and the totals of its Maven tests to the summary.
 stage() {
-    local title=$1 status=0 start=$SECONDS
+    local title=$1 status=0 TIMEFORMAT='%0R %0U %0S' wall user system
     shift
     step "$title"
-    "$@" | tee "$log" || status=$?
+    # The report of 'time' goes to the file, and the errors of the command stay on standard error.
+    { time "$@" 2>&3 | tee "$log" || status=$?; } 3>&2 2> "$logs/times"
+    read -r wall user system < "$logs/times"
+    sed -n 's/.*Tests run: .*Time elapsed: \([0-9.]*\) s.* -- in /\1 /p' "$log" >> "$logs/classes"
     # Only the total of a module ends with the number of skipped tests.
     summary+=("$title: $(awk -F '[:,]' '/Tests run: .*Skipped: [0-9]+$/ { run += $2; failed += $4 + $6; skipped += $8 }
         END { if (run) printf "%d tests, %d failed, %d skipped, ", run, failed, skipped }' "$log"
-        )$((SECONDS - start)) s, exit code $status")
+        )$wall s, $((user + system)) s of CPU time, exit code $status")
     return "$status"
 }

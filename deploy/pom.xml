@@ -85,7 +85,7 @@
   <profiles>
     <profile>
       <!-- The script needs Bash, as the launcher does. -->
-      <id>archives</id>
+      <id>unix</id>
       <activation>
         <os>
           <family>unix</family>
