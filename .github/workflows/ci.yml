@@ -55,4 +55,4 @@ jobs:
       - run: ${{ matrix.launcher }} --version
       # The tests of jangada-verify need the tools of Linux. On Windows, many other tests need WSL too.
       - if: runner.os != 'Windows'
-        run: mvn -B --fail-at-end -pl '!:jangada-verify' verify
+        run: mvn -B -pl '!:jangada-verify' verify
