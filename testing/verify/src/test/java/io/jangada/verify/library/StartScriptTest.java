@@ -13,9 +13,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code ./jangada} finds Java and when it builds. */
 final class StartScriptTest {
@@ -49,40 +52,79 @@ final class StartScriptTest {
 
     @Test
     void aCommandBuildsOnlyIfItsOwnSourcesHaveChanged() throws IOException {
-        Path script = program("jangada", "");
-        Files.writeString(script, Files.readString(SourceTree.root().resolve("jangada")));
-        Files.createSymbolicLink(folder.resolve("deploy"), SourceTree.root().resolve("deploy"));
+        createTree();
+        assertThat(builtBy("bench", "raw")).containsExactly(":jangada-bench");
+        assertThat(builtBy("bench", "raw")).isEmpty();
+        assertThat(builtBy("get")).isEmpty();
+
+        program("bench/benchmarks/src/main/A.java", "");
+        assertThat(builtBy("get")).isEmpty();
+        assertThat(builtBy("bench", "--compare", "jraft")).containsExactly(":jangada-bench-others");
+        program("testing/testkit/src/main/A.java", "");
+        program("examples/src/main/A.java", "");
+        program("library/core/src/test/A.java", "");
+        assertThat(builtBy("get")).isEmpty();
+        assertThat(builtBy("lab")).containsExactly(":jangada-labs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "library/core/src/main/java/A.java",
+                "integrations/objects/src/main/java/A.java",
+                "a-new/module/src/main/java/A.java",
+                "server/server/src/main/resources/a.js",
+                "server/cli/pom.xml",
+                "bom/pom.xml",
+                "pom.xml",
+                ".mvn/maven.config"
+            })
+    void aChangedFileCausesABuild(String name) throws IOException {
+        createTree();
+        program(name, "");
+        builtBy("get");
+        assertThat(builtBy("get")).isEmpty();
+        program(name, "changed");
+        assertThat(builtBy("get")).containsExactly(":jangada-cli");
+    }
+
+    @Test
+    void aDeletedSourceCausesABuild() throws IOException {
+        createTree();
+        Path source = program("library/core/src/main/java/A.java", "");
+        builtBy("get");
+        Files.delete(source);
+        assertThat(builtBy("get")).containsExactly(":jangada-cli");
+    }
+
+    /** Creates a source tree with the real script, and with scripts in place of Java and Maven. */
+    private void createTree() throws IOException {
+        Files.writeString(program("jangada", ""), Files.readString(SourceTree.root().resolve("jangada")));
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("deploy")).resolve("archive"),
+                SourceTree.root().resolve("deploy/archive"));
         program("jdk/bin/java", "echo 'version \"25\"'");
-        Path maven = program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
+        program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
         for (String module :
                 "server/server server/cli bench/benchmarks bench/others testing/testkit testing/labs".split(" ")) {
             program(module + "/target/jangada-1.jar", "");
         }
-        String[] variables = {"JAVA_HOME=" + folder.resolve("jdk"), "JANGADA_MVN=" + maven};
-        List<String> get = List.of(script.toString(), "get");
-        List<String> bench = List.of(script.toString(), "bench", "raw");
-
-        succeeds(bench, variables);
-        succeeds(bench, variables);
-        succeeds(get, variables);
-        assertThat(folder.resolve("built")).content().isEqualTo(":jangada-bench\n");
-
-        change("bench/benchmarks/src/main/A.java");
-        succeeds(get, variables);
-        succeeds(List.of(script.toString(), "bench", "--compare", "jraft"), variables);
-        change("testing/testkit/src/main/A.java");
-        succeeds(get, variables);
-        succeeds(List.of(script.toString(), "lab"), variables);
-        change("library/core/src/main/A.java");
-        succeeds(get, variables);
-        assertThat(folder.resolve("built"))
-                .content()
-                .isEqualTo(":jangada-bench\n:jangada-bench-others\n:jangada-labs\n:jangada-cli\n");
     }
 
-    private void change(String source) throws IOException {
-        Files.setLastModifiedTime(
-                program(source, ""), FileTime.from(Instant.now().plusSeconds(60)));
+    /** Runs a command, and returns the modules that it has built. */
+    private List<String> builtBy(String... words) throws IOException {
+        Path built = Files.writeString(folder.resolve("built"), "");
+        List<String> command = new ArrayList<>(List.of(words));
+        command.addFirst(folder.resolve("jangada").toString());
+        succeeds(command, "JAVA_HOME=" + folder.resolve("jdk"), "JANGADA_MVN=" + folder.resolve("mvn"));
+        // The next change must be newer than this build, even if the file system has a coarse clock.
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(each -> !Files.isSymbolicLink(each)).toList()) {
+                Instant modified = Files.getLastModifiedTime(file).toInstant();
+                Files.setLastModifiedTime(file, FileTime.from(modified.minusSeconds(60)));
+            }
+        }
+        return Files.readAllLines(built);
     }
 
     private Path program(String name, String text) throws IOException {
