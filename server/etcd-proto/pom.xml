@@ -16,10 +16,8 @@
 
   <dependencies>
     <dependency>
-      <!-- Against protobuf 4, javac adds bridge methods that fail with protobuf 3. The server selects 4 to run. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>${protoc.version}</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -42,7 +40,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>5.1.14</version>
         <configuration>
-          <protoc>${protoc.version}</protoc>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>

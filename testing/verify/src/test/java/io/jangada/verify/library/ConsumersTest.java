@@ -125,9 +125,7 @@ final class ConsumersTest {
         List<String> checked = new ArrayList<>();
         List<String> wrong = new ArrayList<>();
         CLASS_PATHS.forEach((artifact, jars) -> LIBRARIES.forEach((group, property) -> {
-            // The generated classes are built and tested with the protobuf of their generator.
-            boolean isGenerated = artifact.equals("jangada-etcd-proto") && property.equals("protobuf");
-            String version = first(PARENT, "<" + (isGenerated ? "protoc" : property) + ".version>([^<]+)<");
+            String version = first(PARENT, "<" + property + ".version>([^<]+)<");
             for (Path jar : jars) {
                 String path = jar.toString().replace(File.separatorChar, '/');
                 if (path.contains("/" + group)) {
