@@ -85,7 +85,7 @@
     <aws.version>2.61.10</aws.version>
     <jagged.version>1.0.0</jagged.version>
     <zstd.version>1.6.0-3</zstd.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <spring-security.version>7.2.1</spring-security.version>
     <slf4j.version>2.0.20</slf4j.version>

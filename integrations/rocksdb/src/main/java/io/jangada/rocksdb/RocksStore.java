@@ -77,6 +77,9 @@ public final class RocksStore implements AutoCloseable {
         options = new Options()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(new BlockBasedTableConfig()
+                        // The last release must read the tables (docs/internals/dependencies.md).
+                        .setFormatVersion(6)
+                        .setUniformCvThreshold(-1)
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         .setCacheIndexAndFilterBlocks(true))

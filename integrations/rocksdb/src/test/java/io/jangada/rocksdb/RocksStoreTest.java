@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.jangada.api.GroupId;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.TableProperties;
 
 final class RocksStoreTest {
     /** Exits with 3 if the file is locked. Locks the whole file, as released versions do. */
@@ -78,6 +83,27 @@ final class RocksStoreTest {
             urls.add(Path.of(entry).toUri().toURL());
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    /** RocksDB finds an index uniform if its keys are evenly spaced. */
+    @Test
+    void theLastReleaseCanReadTheTables(@TempDir Path folder) throws IOException, RocksDBException {
+        try (RocksStore store = RocksStore.open(folder)) {
+            RocksStateMachine<String> machine = store.open(GroupId.FIRST, (command, data) -> {
+                for (int key = 0; key < 20_000; key++) {
+                    data.put(ByteBuffer.allocate(Integer.BYTES).putInt(key).array(), command);
+                }
+                return "";
+            });
+            machine.apply(1, 1, new byte[100]);
+            machine.commit(1, 1, Map.of(), Set.of());
+        }
+        try (RocksDB db = RocksDB.openReadOnly(folder.resolve("1/0").toString())) {
+            assertThat(db.getPropertiesOfAllTables().values())
+                    .extracting(TableProperties::getFormatVersion)
+                    .containsOnly(6L);
+            assertThat(db.getProperty("rocksdb.aggregated-table-properties")).contains("# uniform blocks=0;");
+        }
     }
 
     /** The jar of RocksDB 10.10.1 had a Windows library of another version. */

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * A permanent copy of the native library of RocksDB, which saves each start from inflating 15 MB. The launcher creates
+ * A permanent copy of the native library of RocksDB, which saves each start from inflating 19 MB. The launcher creates
  * it with the class archive, and names its folder in the property {@value #PROPERTY}.
  */
 public final class InstalledLibrary {

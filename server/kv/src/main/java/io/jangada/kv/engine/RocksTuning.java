@@ -64,6 +64,9 @@ final class RocksTuning implements AutoCloseable {
 
     RocksTuning() {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
+                // The last release must read the tables (docs/internals/dependencies.md).
+                .setFormatVersion(6)
+                .setUniformCvThreshold(-1)
                 .setBlockCache(cache)
                 .setBlockSize(4 << 10)
                 .setFilterPolicy(filter);
