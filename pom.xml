@@ -67,7 +67,6 @@
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jctools.version>4.0.7</jctools.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -77,6 +76,8 @@
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>6.0.0</pcollections.version>
     <sqlite.version>3.55.0.0</sqlite.version>
+    <!-- The version that Micrometer uses. -->
+    <prometheus.version>1.10.0</prometheus.version>
     <nullaway.version>0.14.4</nullaway.version>
     <protobuf.version>4.37.1</protobuf.version>
     <palantir-format.version>2.103.0</palantir-format.version>
@@ -192,11 +193,6 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

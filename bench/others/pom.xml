@@ -25,7 +25,6 @@
     <zookeeper.version>3.10.0</zookeeper.version>
 
     <!-- The versions that SOFAJRaft uses. The parent would otherwise replace them by those of Jangada. -->
-    <jctools.version>2.1.1</jctools.version>
     <netty.version>4.1.42.Final</netty.version>
     <protobuf.version>3.25.5</protobuf.version>
     <rocksdb.version>8.8.1</rocksdb.version>

@@ -145,7 +145,6 @@
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/**</exclude>
-                    <exclude>META-INF/maven/org.jctools/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
@@ -172,7 +171,6 @@
                 <relocation><pattern>io.perfmark.</pattern><shadedPattern>${private.package}.io.perfmark.</shadedPattern></relocation>
                 <relocation><pattern>io.prometheus.</pattern><shadedPattern>${private.package}.io.prometheus.</shadedPattern></relocation>
                 <relocation><pattern>org.HdrHistogram.</pattern><shadedPattern>${private.package}.org.HdrHistogram.</shadedPattern></relocation>
-                <relocation><pattern>org.jctools.</pattern><shadedPattern>${private.package}.org.jctools.</shadedPattern></relocation>
                 <relocation><pattern>org.jose4j.</pattern><shadedPattern>${private.package}.org.jose4j.</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections.</pattern><shadedPattern>${private.package}.org.pcollections.</shadedPattern></relocation>
                 <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>${private.package}.org.snakeyaml.</shadedPattern></relocation>

@@ -10,7 +10,6 @@ module io.jangada.transport {
     requires io.netty.transport.unix.common;
     // Only for CertificateName. The modules that use that class require it.
     requires static java.naming;
-    requires org.jctools.core;
     requires static org.jspecify;
     requires org.slf4j;
 

@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
  * The messages that wait for one connection, limited by their size.
@@ -31,7 +31,7 @@ final class SendQueue {
     private final Channel channel;
     private final TransportContext context;
     private final QueueMemory.Share memory;
-    private final Queue<OutgoingFrame> queue = new MpscUnboundedAtomicArrayQueue<>(1_024);
+    private final Queue<OutgoingFrame> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private final WriteWatch watch = new WriteWatch();

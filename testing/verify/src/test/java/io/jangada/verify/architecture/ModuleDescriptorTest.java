@@ -85,7 +85,7 @@ final class ModuleDescriptorTest {
      * three are part of the JDK.
      */
     private static final Set<String> LIBRARY_REQUIRES =
-            Set.of("java.base", "jdk.unsupported", "jdk.jfr", "org.jspecify", "org.slf4j", "org.jctools.core");
+            Set.of("java.base", "jdk.unsupported", "jdk.jfr", "org.jspecify", "org.slf4j");
 
     private final Map<String, ModuleDescriptor> modules = modules();
 

@@ -39,6 +39,7 @@ final class ConsumersTest {
             "com/google/protobuf/", "protobuf",
             "com/google/code/gson/", "gson",
             "io/micrometer/", "micrometer",
+            "io/prometheus/", "prometheus",
             "org/slf4j/", "slf4j");
 
     private static final String PROJECT = """
