@@ -13,6 +13,12 @@ fail() {
     exit 1
 } >&2
 
+# Ends a script whose tool no registry has. .ci/release reports the reason, and continues.
+skip() {
+    echo "skipped: $*"
+    exit 77
+}
+
 # Installs Debian packages, and fails if a command is still missing. The arguments have the form COMMAND=PACKAGE.
 require_debian() {
     local pair
