@@ -11,10 +11,6 @@ updates:
         update-types: [patch]
     # docs/internals/dependencies.md has the reasons.
     ignore:
-      - dependency-name: org.rocksdb:*
-        update-types: ['version-update:semver-major']
-      - dependency-name: com.google.protobuf:*
-        update-types: ['version-update:semver-major']
       - dependency-name: org.springframework.boot:spring-boot-actuator
         update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions
