@@ -76,9 +76,9 @@
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>6.0.0</pcollections.version>
     <sqlite.version>3.55.0.0</sqlite.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <nullaway.version>0.14.4</nullaway.version>
     <protobuf.version>4.37.1</protobuf.version>
     <palantir-format.version>2.103.0</palantir-format.version>
     <picocli.version>4.7.7</picocli.version>
