@@ -3,10 +3,11 @@ package io.jangada.transport.netty;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.NetUtil;
 import io.netty.util.Version;
-import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,28 +46,29 @@ public final class NettyLoops {
      * @throws IllegalStateException if the jars of Netty do not fit together
      */
     public static EventLoopGroup newGroup(int threads, ThreadFactory factory, boolean epoll) {
-        // Both versions have these classes. They are named as text, because Netty 4.2 deprecates them.
-        String name = epoll ? "io.netty.channel.epoll.EpollEventLoopGroup" : "io.netty.channel.nio.NioEventLoopGroup";
         try {
-            return Class.forName(name)
-                    .asSubclass(EventLoopGroup.class)
-                    .getConstructor(int.class, ThreadFactory.class)
-                    .newInstance(threads, factory);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw incompatible(e);
-        } catch (ReflectiveOperationException | LinkageError e) {
-            throw incompatible(e);
+            return groupOfBothVersions(threads, factory, epoll);
+        } catch (LinkageError e) {
+            throw new IllegalStateException(
+                    "Cannot start the network threads with these jars of Netty: "
+                            + Version.identify().values()
+                            + ". Import io.netty:netty-bom in your build, so that all have the same version,"
+                            + " 4.1 or 4.2.",
+                    e);
         }
     }
 
-    private static IllegalStateException incompatible(Throwable cause) {
-        return new IllegalStateException(
-                "Cannot start the network threads with these jars of Netty: "
-                        + Version.identify().values()
-                        + ". Import io.netty:netty-bom in your build, so that all have the same version, 4.1 or 4.2.",
-                cause);
+    /**
+     * Creates the group with the only classes that both versions of Netty have.
+     *
+     * @deprecated Netty 4.2 deprecates them. Use its {@code MultiThreadIoEventLoopGroup} when the support for 4.1 ends.
+     */
+    @Deprecated
+    private static EventLoopGroup groupOfBothVersions(int threads, ThreadFactory factory, boolean epoll) {
+        // With "?:", the class file would name the common superclass, which only Netty 4.2 has.
+        if (epoll) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 }

@@ -191,16 +191,21 @@ final class HouseRules {
             GeneralCodingRules.NO_CLASSES_SHOULD_USE_JAVA_UTIL_LOGGING.because("all modules log through SLF4J");
 
     /**
-     * Java 24 warns about {@code sun.misc.Unsafe}, and later versions remove it. The queues in the package
-     * {@code atomic} do not need it.
+     * {@code BlockChannel} looks for an optional class of the JDK, and {@code forName(Module, String)} is for the JDK's
+     * modules too.
      */
-    static final ArchRule NO_UNSAFE_QUEUES = noClasses()
+    static final ArchRule NO_CLASSES_BY_NAME = noClasses()
             .that()
             .resideInAPackage("io.jangada..")
+            .and()
+            .doNotHaveSimpleName("BlockChannel")
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.jctools.queues")
-            .because("these queues need sun.misc.Unsafe; use those in org.jctools.queues.atomic");
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it loads a class by its name",
+                    access -> access.getTarget()
+                            .getFullName()
+                            .matches(".*(Class\\.forName|\\.loadClass)\\(java.lang.String.*")))
+            .because("minimizeJar removes a class that only a string names");
 
     private HouseRules() {}
 

@@ -41,8 +41,8 @@ final class HouseRulesTest {
                 Named.of("unique class names", HouseRules.UNIQUE_NAMES),
                 Named.of("no standard streams", HouseRules.NO_STANDARD_STREAMS),
                 Named.of("no sleep", HouseRules.NO_SLEEP),
-                Named.of("no other logging", HouseRules.NO_OTHER_LOGGING),
-                Named.of("no unsafe queues", HouseRules.NO_UNSAFE_QUEUES));
+                Named.of("no classes by name", HouseRules.NO_CLASSES_BY_NAME),
+                Named.of("no other logging", HouseRules.NO_OTHER_LOGGING));
     }
 
     @ParameterizedTest
