@@ -73,20 +73,10 @@ final class Rollback implements Backup {
                 throw new IOException("Cannot roll back: the backup is from another group, or from an earlier one with"
                         + " this id. Check the file, or start a new group from it. The state is unchanged");
             }
-            requireUpgradedMembers();
             index = backup.meta().index();
             content = backup.content();
         }
         return content.next(maxBytes);
-    }
-
-    /** The releases can compute different states from one backup, as those of a {@code Coordination} do. */
-    private void requireUpgradedMembers() throws IOException {
-        Membership members = backups.node().status().raft().currentMembership();
-        if (members.members().size() > 1 && !backups.await(backups.node().reachableMembersUpgraded())) {
-            throw new IOException("Cannot roll back: a member runs an earlier release of Jangada, so its state could"
-                    + " diverge. Upgrade or stop that member, and retry. The state is unchanged");
-        }
     }
 
     /** Groups that start empty on the same hosts share an identity, so the id of the group must match too. */

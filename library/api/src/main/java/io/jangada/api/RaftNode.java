@@ -321,8 +321,7 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      * @param timeout the time until the call fails, even if reading the stream blocks
      * @return the file with the previous state
      * @throws IOException if the backup is damaged, unreadable or not from this group, if the state machine rejects it,
-     *     if a reachable member runs an earlier release of Jangada, if the previous state cannot be saved, or if the
-     *     calling thread is interrupted
+     *     if the previous state cannot be saved, or if the calling thread is interrupted
      * @throws io.jangada.api.error.NotLeaderException if this node does not lead
      * @throws io.jangada.api.error.SnapshotFailedException if the time runs out, if the leader cannot take a snapshot
      *     of the previous state or read its log, or if the backup is over a million entries ahead of the log

@@ -25,12 +25,9 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.contract.ContractNodes.Trio;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.message.StateNotice;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.core.notice.Notice;
-import io.jangada.core.replication.Notices;
 import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -50,9 +47,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -83,32 +78,6 @@ final class BackupsContractTest {
         ResultAt<String> next = group.third().proposeForPosition(bytes("next")).get();
         assertThat(next.result()).isEqualTo("right next");
         assertThat(next.position().index()).isGreaterThan(wrong.position().index());
-    }
-
-    /** A member of release 0.7.0 follows the leader, but never reports its release. */
-    @Test
-    void aRollbackNeedsEachReachableMemberUpgraded(@TempDir Path folder) throws Exception {
-        nodes.storeIn(folder);
-        Set<NodeId> old = ConcurrentHashMap.newKeySet();
-        CuttableNetwork network = nodes.use(new CuttableNetwork(
-                message -> old.contains(message.from()) && Notices.decode(message) instanceof Notice.Release
-                        ? new StateNotice(message.from(), message.to(), StateNotice.Kind.CLOCK, 1, 0, -1)
-                        : message));
-        Trio<String> group = nodes.trio();
-        propose(group.leader(), "right");
-        byte[] backup = backUp(group.leader());
-        propose(group.leader(), "wrong");
-        old.add(group.third().status().raft().self());
-        setRequestTimeout(group.leader(), Duration.ofSeconds(3));
-        assertThatThrownBy(() -> restore(group.leader(), backup)).hasMessageContaining("Upgrade or stop");
-        setRequestTimeout(group.leader(), MINUTE);
-        assertThat(nodes.read(group.third())).isEqualTo("right wrong");
-
-        network.isolate(group.third());
-        // If the last messages of that member arrived during the restore, it would count as reachable.
-        assertThat(nodes.read(group.leader())).isEqualTo("right wrong");
-        restore(group.leader(), backup);
-        assertThat(nodes.read(group.follower())).isEqualTo("right");
     }
 
     /** Otherwise a listener that saves a backup after each snapshot would never end. */

@@ -367,20 +367,11 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     /**
      * Returns whether all members have run this release of Jangada at one moment after this call. Until then, the group
-     * must store nothing that the last release cannot read. The result is false if a member is silent for the request
-     * timeout, as one of release 0.7.0 is. The future fails as that of {@link #readBarrier} does.
+     * must store nothing that the last release cannot read. The result is false if a member has not named this
+     * release within the request timeout. The future fails as that of {@link #readBarrier} does.
      */
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return checks.upgraded(releases, writer::read);
-    }
-
-    /** As {@link #allMembersUpgraded}, but omits the members that this leader cannot reach. */
-    public CompletableFuture<Boolean> reachableMembersUpgraded() {
-        long sinceNanos = clock.nanoTime();
-        return checks.afterRead(
-                Long.MAX_VALUE,
-                writer::read,
-                (future, turn) -> releases.get().requestOfReachable(sinceNanos, future, turn));
     }
 
     /** Returns whether a member that answers has recorded this number of a backup as the origin of its data folder. */

@@ -128,7 +128,7 @@ final class NodeWiring<R extends @Nullable Object> {
         return new Duties(
                 restores,
                 origins.receiving(Notice.OriginQuery.class, Notice.Origin.class),
-                when(workers.raft()::awaitsEpoch, () -> new EpochStart(applier, releases, time)),
+                when(workers.raft()::awaitsEpoch, () -> new EpochStart(applier, time)),
                 survey == null ? none() : always(survey).receiving(MembershipChange.class),
                 always(checks)
                         .receiving(MARK_REQUEST, DIGEST_QUERY, COMPUTING, NO_DIGEST, DIGEST, DIGEST_OF_COPY)
@@ -138,7 +138,7 @@ final class NodeWiring<R extends @Nullable Object> {
                 memberReports.receiving(Notice.ReportQuery.class, Notice.Report.class),
                 messages.receiving(Notice.Program.class),
                 always(new ClockSurvey(time, workers.clock(), firstId)).receiving(CLOCK_QUERY, CLOCK),
-                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier, releases)),
+                when(applier.sessions()::needsUpgrade, () -> new SessionUpgrade(applier)),
                 when(() -> applier.skipWait().current() != null, () -> new SkipSurvey(applier, inbox))
                         .receiving(SKIP_QUERY, SKIP),
                 when(

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.MembershipChange;
@@ -10,10 +11,11 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.notice.Notice;
 import io.jangada.core.replication.Notices;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The one gate for new formats. A member of 0.7.0 ignores the question for its release. */
+/** The one gate for new formats. */
 class UpgradeTest {
     private static boolean asks(Message message, NodeId member) {
         return Notices.decode(message) instanceof Notice.ReleaseQuery
@@ -29,6 +31,22 @@ class UpgradeTest {
     void anOnlyMemberNeedsNoAnswer() {
         Group group = new Group(Group.Setup.of(1));
         assertThat(answer(group, group.elect().allMembersUpgraded())).isTrue();
+    }
+
+    @Test
+    void anAnswerWithTheNumberOfTheLastReleaseConfirmsNothing() {
+        Group group = new Group(Group.Setup.of(3));
+        LocalNode<String> leader = group.elect();
+        NodeId old = Group.idOf(group.followerOf(leader));
+        for (int number : List.of(ReleaseNumber.LAST, ReleaseNumber.OWN)) {
+            group.lost = message -> {
+                if (asks(message, old) && Notices.decode(message) instanceof Notice.ReleaseQuery(long round)) {
+                    group.redeliver(Notices.encode(old, message.from(), new Notice.Release(round, number, 1)));
+                }
+                return asks(message, old);
+            };
+            assertThat(answer(group, leader.allMembersUpgraded())).isEqualTo(number == ReleaseNumber.OWN);
+        }
     }
 
     @Test

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.kv.KeyValueStore;
@@ -323,8 +322,7 @@ public final class JangadaServer implements AutoCloseable {
                 new AccessControl(
                         store,
                         tokens(config, budget),
-                        config.security().clients().identifiesUsers(),
-                        (ReleaseGate) node),
+                        config.security().clients().identifiesUsers()),
                 config.limits(),
                 budget,
                 config.timing(),

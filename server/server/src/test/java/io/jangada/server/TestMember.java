@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -64,8 +63,7 @@ public final class TestMember implements AutoCloseable {
                 new AccessControl(
                         store,
                         Tokens.of(TokenSettings.simple(second), budget),
-                        true,
-                        () -> CompletableFuture.completedFuture(true)),
+                        true),
                 new ServerLimits(
                         second,
                         second,

@@ -22,13 +22,15 @@ import io.jangada.testkit.virtual.VirtualNode;
 import io.jangada.testkit.virtual.VirtualProcess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The moment from which the sessions of a group keep the order. Like 0.7.0, a stopped member names no release. */
+/** The moment from which the sessions of a group keep the order. */
 final class SessionUpgradeTest {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long FIRST = SessionCommand.FIRST_ORDERED_SEQUENCE;
@@ -102,16 +104,17 @@ final class SessionUpgradeTest {
         LocalNode<SessionReply<String>> first = start(0);
         start(1);
         start(2);
-        // The election and the commits do not wait for this member, but the upgrade does.
-        network.delay(IDS.get(2), SECOND_NANOS / 12);
         assertThat(keepsOrder(first)).isTrue();
     }
 
     @Test
-    void theUpgradeWaitsForTheLastMember() {
+    void theUpgradeNeedsOnlyAQuorumAndIsAppendedOnce() {
+        Set<Long> upgrades = new HashSet<>();
         network.observe(message -> {
             if (message instanceof AppendRequest append) {
-                assertThat(append.entries()).noneMatch(entry -> entry.type() == EntryType.UPGRADE);
+                append.entries().stream()
+                        .filter(entry -> entry.type() == EntryType.UPGRADE)
+                        .forEach(entry -> upgrades.add(entry.index()));
             }
         });
         LocalNode<SessionReply<String>> first = start(0);
@@ -122,15 +125,12 @@ final class SessionUpgradeTest {
             network.runFor(SECOND_NANOS / 1_000);
         }
         founder.close();
-        network.runFor(20 * SECOND_NANOS);
-        assertThat(keepsOrder(first)).isFalse();
-        network.runFor(20 * SECOND_NANOS);
+        assertThat(keepsOrder(first)).isTrue();
 
-        network.observe(message -> {});
-        LocalNode<SessionReply<String>> last = start(2);
-        await(last.propose(SessionCommand.open(1)));
-        network.runFor(2 * SECOND_NANOS);
-        assertThat(keepsOrder(last)).isTrue();
+        disks.forEach(VirtualNode::kill);
+        start(1);
+        assertThat(keepsOrder(start(0))).isTrue();
+        assertThat(upgrades).hasSize(1);
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * used or stored. Only for the thread of the {@link Applier}, except where noted.
  */
 final class OrderState {
-    /** The longest wait of the first session for the upgrade, which needs an answer from each member. */
+    /** The longest wait of the first session for the upgrade. */
     private static final long HOLD_NANOS = 500_000_000;
 
     private volatile boolean upgraded;

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The only gate for new formats: determines whether all members, including learners and witnesses, run this release.
@@ -23,15 +22,7 @@ import org.jspecify.annotations.Nullable;
  * same runs of all members answer in two consecutive rounds, then all of them ran between these rounds.
  */
 public final class ReleaseSurvey implements Duty {
-    /** The longest time that a member gets to show that it is reachable. */
-    private static final long CONTACT_NANOS = 1_000_000_000;
-
-    /** @param excuse null if each member must answer */
-    private record Call(
-            long round, long deadlineNanos, @Nullable Excuse excuse, RequestFuture<Boolean> future) {}
-
-    /** From {@code fromNanos} on, a member need not answer if the leader has not heard it since {@code sinceNanos}. */
-    private record Excuse(long sinceNanos, long fromNanos) {}
+    private record Call(long round, long deadlineNanos, RequestFuture<Boolean> future) {}
 
     private final List<Call> calls = new ArrayList<>();
     private final long run;
@@ -49,38 +40,8 @@ public final class ReleaseSurvey implements Duty {
     }
 
     public void request(RequestFuture<Boolean> future, Turn turn) {
-        calls.add(new Call(round, turn.nowNanos() + turn.patienceNanos(), null, future));
+        calls.add(new Call(round, turn.nowNanos() + turn.patienceNanos(), future));
         askAtNanos = turn.nowNanos();
-    }
-
-    /**
-     * As {@link #request}, for a leader that an unreachable member must not stop.
-     *
-     * @param sinceNanos a time after which the leader has sent heartbeats to all members
-     */
-    public void requestOfReachable(long sinceNanos, RequestFuture<Boolean> future, Turn turn) {
-        // A round stays open while a member is unreachable, so its answers can be old.
-        current = new HashMap<>();
-        previous = Map.of();
-        round++;
-        long waitNanos = Math.min(CONTACT_NANOS, Math.min(turn.electionNanos(), turn.patienceNanos() / 2));
-        Excuse excuse = new Excuse(sinceNanos, turn.nowNanos() + waitNanos);
-        calls.add(new Call(round, turn.nowNanos() + turn.patienceNanos(), excuse, future));
-        askAtNanos = turn.nowNanos();
-    }
-
-    private boolean onlyUnreachableAreSilent(@Nullable Excuse excuse, Turn turn) {
-        long nowNanos = turn.nowNanos();
-        return excuse != null
-                && nowNanos >= excuse.fromNanos
-                && turn.raft().progress(nowNanos).stream()
-                        .allMatch(peer ->
-                                hasAnswered(peer.node()) || peer.unheardForNanos() > nowNanos - excuse.sinceNanos);
-    }
-
-    /** Returns whether a member has answered with this release in one of the latest two rounds. */
-    public boolean hasAnswered(NodeId member) {
-        return current.containsKey(member) || previous.containsKey(member);
     }
 
     @Override
@@ -108,7 +69,6 @@ public final class ReleaseSurvey implements Duty {
             round++;
             askAtNanos = turn.nowNanos();
         }
-        end(call -> onlyUnreachableAreSilent(call.excuse, turn), true);
         end(call -> turn.nowNanos() >= call.deadlineNanos, false);
         if (calls.isEmpty()) {
             return NEVER;
@@ -116,13 +76,7 @@ public final class ReleaseSurvey implements Duty {
             askAtNanos = turn.retryAtNanos();
             peers.forEach(peer -> turn.send(peer, new Notice.ReleaseQuery(round)));
         }
-        long dueNanos = Math.min(askAtNanos, calls.get(0).deadlineNanos);
-        for (Call call : calls) {
-            if (call.excuse != null && call.excuse.fromNanos > turn.nowNanos()) {
-                dueNanos = Math.min(dueNanos, call.excuse.fromNanos);
-            }
-        }
-        return dueNanos;
+        return Math.min(askAtNanos, calls.get(0).deadlineNanos);
     }
 
     private static Set<NodeId> peers(Turn turn) {

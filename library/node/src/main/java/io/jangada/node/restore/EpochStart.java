@@ -4,31 +4,21 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.event.Event;
 import io.jangada.core.membership.Epochs;
 import io.jangada.node.apply.Applier;
-import io.jangada.node.compare.ReleaseSurvey;
 import io.jangada.node.duty.Duty;
 import io.jangada.node.duty.Turn;
-import io.jangada.node.request.RequestFuture;
 import io.jangada.node.time.GroupTime;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The duty of a leader whose log awaits an epoch: chooses its start, and appends it. It waits while a member of release
- * 0.7.0 follows it, because that member would apply commands after the start.
- */
+/** The duty of a leader whose log awaits an epoch: chooses its start, and appends it. */
 public final class EpochStart implements Duty {
     private static final long LEAST_PAUSE_NANOS = 1_000_000;
 
     private final Applier<?> applier;
-    private final Supplier<ReleaseSurvey> releases;
     private final GroupTime time;
-    private @Nullable RequestFuture<Boolean> upgraded;
     private long term;
     private long ledSinceNanos;
 
-    public EpochStart(Applier<?> applier, Supplier<ReleaseSurvey> releases, GroupTime time) {
+    public EpochStart(Applier<?> applier, GroupTime time) {
         this.applier = applier;
-        this.releases = releases;
         this.time = time;
     }
 
@@ -42,10 +32,9 @@ public final class EpochStart implements Duty {
         if (term != status.term()) {
             term = status.term();
             ledSinceNanos = nowNanos;
-            upgraded = null;
         }
         // The applier stops before a start that is in the log already.
-        if (applier.appliedIndex() >= status.lastIndex() && followersAreUpgraded(turn)) {
+        if (applier.appliedIndex() >= status.lastIndex()) {
             long millis = time.epochMillis(nowNanos);
             // An odd number of clocks has one median, so a doubt ends when all voters have answered.
             boolean inDoubt =
@@ -55,22 +44,5 @@ public final class EpochStart implements Duty {
         }
         long pauseNanos = LEAST_PAUSE_NANOS + (nowNanos - ledSinceNanos) / 4;
         return nowNanos + Math.min(pauseNanos, turn.timing().heartbeatIntervalNanos());
-    }
-
-    private boolean followersAreUpgraded(Turn turn) {
-        RequestFuture<Boolean> answer = upgraded;
-        if (answer != null && answer.isDone() && answer.join()) {
-            return true;
-        } else if (answer == null || answer.isDone()) {
-            upgraded = new RequestFuture<>();
-            releases.get().request(upgraded, turn);
-            turn.changed();
-        }
-        // A lost member must not stop the majority.
-        return turn.nowNanos() - ledSinceNanos >= turn.electionNanos()
-                && turn.raft().progress(turn.nowNanos()).stream()
-                        .allMatch(peer -> releases.get().hasAnswered(peer.node())
-                                || peer.matchIndex() < turn.status().commitIndex()
-                                || peer.unheardForNanos() >= turn.electionNanos());
     }
 }

@@ -70,7 +70,6 @@ final class AuthService {
     private final Passwords passwords;
     private final Logins logins;
     private final AuthUpgrade upgrade;
-    private final long upgradeNanos;
     private final LeaderWatch watch;
     private final EtcdHeaders headers;
     private final Commands commands;
@@ -82,7 +81,6 @@ final class AuthService {
                 new Passwords(backend.readPool().dedicated(), backend.requests().clock()::nanoTime, backend.budget());
         this.logins = new Logins(access, passwords);
         this.upgrade = new AuthUpgrade(access, backend.writes());
-        this.upgradeNanos = backend.timing().electionTimeoutMinNanos() / 2;
         this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
@@ -265,7 +263,7 @@ final class AuthService {
         // The upgrade comes first, so that already the first lease has an owner.
         execute(
                 call,
-                upgrade.attemptWithin(upgradeNanos, call.eventLoop())
+                upgrade.attempt(call.eventLoop())
                         .thenApply(attempted -> new AuthRequest.Enable(AccessControl.newTokenKey())),
                 header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }

@@ -1,6 +1,5 @@
 package io.jangada.server.auth;
 
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
@@ -25,18 +24,12 @@ public final class AccessControl {
     private final KeyValueStore store;
     private final Tokens tokens;
     private final boolean certificates;
-    private final ReleaseGate releases;
 
     /** @param certificates whether the common name of a client certificate is the name of a user */
-    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates, ReleaseGate releases) {
+    public AccessControl(KeyValueStore store, Tokens tokens, boolean certificates) {
         this.store = store;
         this.tokens = tokens;
         this.certificates = certificates;
-        this.releases = releases;
-    }
-
-    ReleaseGate releases() {
-        return releases;
     }
 
     public Tokens tokens() {

@@ -29,9 +29,7 @@ public final class Logouts {
             throw rejected(Status.INVALID_ARGUMENT, "the call has a certificate but no token. Send the token to end");
         }
         if (!state.settings().upgraded()) {
-            throw rejected(
-                    Status.FAILED_PRECONDITION,
-                    "a member is unreachable or runs release 0.7.0. Start or upgrade it" + REMEDY);
+            throw rejected(Status.FAILED_PRECONDITION, "the cluster does not record logouts yet. Retry" + REMEDY);
         }
         AuthRequest.EndToken end = access.tokens().end(token, user.name());
         long unexpired = state.logoutsOf(user)

@@ -1,6 +1,5 @@
 package io.jangada.server.cluster;
 
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.server.cluster.Writes.Kind;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
 public final class RestoreUpkeep {
     private final LocalMember member;
     private final ScheduledExecutorService timer;
-    private CompletableFuture<Boolean> pending = CompletableFuture.completedFuture(false);
+    private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
 
     public RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
         this.member = member;
@@ -35,13 +34,7 @@ public final class RestoreUpkeep {
         if (member.store().leases().remainingWaitSeconds() == 0) {
             pending = propose(new RecoveryRequest.EndWait(state.epochIndex()));
         } else if (leaseSeconds > state.leaseSeconds() || !members.equals(state.members())) {
-            RecoveryRequest facts = new RecoveryRequest.Prepare(leaseSeconds, members);
-            if (state.isStored()) {
-                pending = propose(facts);
-            } else if (member.node() instanceof ReleaseGate gate) {
-                pending = gate.allMembersUpgraded()
-                        .thenCompose(upgraded -> upgraded ? propose(facts) : CompletableFuture.completedFuture(false));
-            }
+            pending = propose(new RecoveryRequest.Prepare(leaseSeconds, members));
         }
     }
 
@@ -58,7 +51,7 @@ public final class RestoreUpkeep {
                         .collect(Collectors.joining(","));
     }
 
-    private CompletableFuture<Boolean> propose(RecoveryRequest request) {
-        return member.writes().submit(request, Kind.URGENT, timer).thenApply(response -> true);
+    private CompletableFuture<?> propose(RecoveryRequest request) {
+        return member.writes().submit(request, Kind.URGENT, timer);
     }
 }

@@ -150,11 +150,10 @@ class AccessTest {
     }
 
     /** Enables authentication again, which also tries the upgrade. */
-    private void enableWith(boolean allMembersUpgraded) {
-        port.upgraded = allMembersUpgraded;
+    private void upgrade() {
         do {
             users.client("root", AuthGrpc.AuthBlockingStub.class).authEnable(AuthEnableRequest.getDefaultInstance());
-        } while (allMembersUpgraded && !port.store().auth().settings().upgraded());
+        } while (!port.store().auth().settings().upgraded());
     }
 
     private void logOut(String token) {
@@ -162,12 +161,10 @@ class AccessTest {
     }
 
     @Test
-    void aLogoutNeedsAllMembersAndEndsOneTokenWithItsWatch() throws InterruptedException {
+    void aLogoutEndsOneTokenWithItsWatch() throws InterruptedException {
         String token = port.tokenOf("u");
         Received<WatchResponse> received = watch(token);
-        enableWith(false);
-        assertThatThrownBy(() -> logOut(token)).hasMessageContaining("runs release 0.7.0. Start or upgrade it");
-        enableWith(true);
+        upgrade();
         logOut(token);
         for (String spelling : List.of(token, token + "=")) {
             assertError(() -> logOut(spelling), "UNAUTHENTICATED etcdserver: invalid auth token");
@@ -179,7 +176,7 @@ class AccessTest {
 
     @Test
     void theLogoutsOfOneUserAreLimited() {
-        enableWith(true);
+        upgrade();
         for (int i = 0; i < 1_000; i++) {
             users.apply(new AuthRequest.EndToken("u", Bytes.of("t" + i), Long.MAX_VALUE, 0));
         }
@@ -189,7 +186,7 @@ class AccessTest {
 
     @Test
     void aLockCannotUseTheLeaseOfAnotherUser() {
-        enableWith(true);
+        upgrade();
         users.client("root", LeaseGrpc.LeaseBlockingStub.class)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build());
         LockRequest lock =

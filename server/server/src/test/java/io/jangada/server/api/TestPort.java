@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** A client port on a free port of this machine, with a store in memory and a {@link FakeNode}. */
 public final class TestPort implements AutoCloseable {
@@ -53,7 +52,6 @@ public final class TestPort implements AutoCloseable {
     private final ClientPort port;
 
     /** True if all members run this release. */
-    volatile boolean upgraded = true;
 
     public TestPort() {
         this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT);
@@ -89,8 +87,7 @@ public final class TestPort implements AutoCloseable {
         this.access = new AccessControl(
                 store,
                 Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory),
-                false,
-                () -> CompletableFuture.completedFuture(upgraded));
+                false);
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(

@@ -22,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,8 +135,7 @@ class ConsoleAccessTest {
             AccessControl access = new AccessControl(
                     store,
                     Tokens.of(standard.security().tokens(), ClientBudget.ofThisMachine()),
-                    false,
-                    CompletableFuture::new);
+                    false);
             ConsoleGuard guard = new ConsoleGuard(standard.security().console(), access, null);
             assertThat(guard.admits(local)).isTrue();
             assertThat(guard.admits(remote)).isFalse();

@@ -309,14 +309,6 @@ public final class SafetyChecks {
         check(() -> sessionOrder.executed(serial, index));
     }
 
-    /** Returns the membership at each committed upgrade. */
-    public List<Membership> upgradedMemberships() {
-        return sessionOrder
-                .committedUpgrades()
-                .mapToObj(index -> memberships.committedAt(index).membership())
-                .toList();
-    }
-
     public SessionOrder sessionOrder() {
         return sessionOrder;
     }

@@ -42,7 +42,7 @@ public final class SessionOrder {
         }
     }
 
-    LongStream committedUpgrades() {
+    private LongStream committedUpgrades() {
         return upgrades.stream()
                 .filter(at -> committedTerms.applyAsLong(at.index()) == at.term())
                 .mapToLong(LogPosition::index);

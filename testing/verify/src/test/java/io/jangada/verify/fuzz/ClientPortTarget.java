@@ -137,8 +137,7 @@ abstract class ClientPortTarget implements FuzzTarget {
                 new AccessControl(
                         store,
                         Tokens.of(config.security().tokens(), budget),
-                        false,
-                        () -> CompletableFuture.completedFuture(true)),
+                        false),
                 config.limits(),
                 budget,
                 config.timing(),

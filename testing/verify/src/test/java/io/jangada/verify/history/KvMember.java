@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
-import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
@@ -71,7 +70,7 @@ final class KvMember implements SimProcess {
     private long leaderlessNanos = Long.MAX_VALUE;
 
     /** The type of the node that the services use. */
-    private interface StoreNode extends RaftNode<KvResponse>, ReleaseGate {}
+    private interface StoreNode extends RaftNode<KvResponse> {}
 
     /** Starts a member on this machine. */
     KvMember(Machine machine, KvCluster cluster) {
@@ -111,7 +110,6 @@ final class KvMember implements SimProcess {
                     case "propose" ->
                         node().propose(KvStateMachine.mark(withSeededKey((byte[]) arguments[0])))
                                 .thenApply(stateMachine::response);
-                    case "allMembersUpgraded" -> process.allMembersUpgraded();
                     case "status" -> bug().change(node().status());
                     default -> method.invoke(node(), arguments);
                 });
@@ -158,8 +156,7 @@ final class KvMember implements SimProcess {
                                 InstantSource.fixed(Instant.EPOCH),
                                 new Random(cluster.chance().next()),
                                 budget),
-                        true,
-                        process::allMembersUpgraded),
+                        true),
                 config.limits(),
                 budget,
                 timing,

@@ -100,23 +100,10 @@ final class Rest implements Ending.Phase {
             return "only " + caughtUp + " have caught up while writes continue";
         }
         if (world.checks().sessionOrder().lacksUpgrade()) {
-            upgradeOneFollower();
             return "the group has sessions, and no upgrade after which they keep the order";
         }
         writes.stop();
         return probes.haveExecuted(quorums.members()) ? "" : "not every member has executed a command";
-    }
-
-    /** The leader stays, so it must ask the members again. It runs the current code whatever its number is. */
-    private void upgradeOneFollower() {
-        for (SimNode member : quorums.members()) {
-            if (!member.leads() && world.roster().runsLastRelease(member.id())) {
-                member.crash(false);
-                member.restart();
-                caughtUp.clear();
-                return;
-            }
-        }
     }
 
     private boolean hasEachMemberCaughtUp() {

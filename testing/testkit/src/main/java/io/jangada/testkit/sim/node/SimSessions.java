@@ -2,7 +2,6 @@ package io.jangada.testkit.sim.node;
 
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.core.model.Membership;
 import io.jangada.session.Proposer;
 import io.jangada.session.Session;
 import io.jangada.session.SessionClock;
@@ -57,7 +56,6 @@ final class SimSessions implements Proposer<String>, SessionClock {
 
     /** Opens a session, submits commands in one, or rarely closes one. */
     void act() {
-        checkUpgrades();
         clients.removeIf(client -> client.session().isOver());
         if (clients.size() + opening < SESSIONS) {
             open();
@@ -109,16 +107,6 @@ final class SimSessions implements Proposer<String>, SessionClock {
         clients.forEach(client -> client.session().close());
         if (reopening != null) {
             reopening.close();
-        }
-    }
-
-    /** The exception is the leader, because it runs the current code even with the number of the last release. */
-    private void checkUpgrades() {
-        for (Membership upgraded : world.checks().upgradedMemberships()) {
-            if (!world.roster().wereUpgradedExceptOne(upgraded.members())) {
-                String what = "sessions have changed their rule beside members of the last release: " + upgraded;
-                world.checks().report(new SafetyViolation("Releases", what));
-            }
         }
     }
 

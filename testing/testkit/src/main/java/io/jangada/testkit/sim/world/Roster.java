@@ -144,10 +144,4 @@ public final class Roster {
         int from = onLastRelease.size() - 1;
         return () -> onLastRelease.stream().skip(from).anyMatch(last -> Collections.disjoint(last, nodes));
     }
-
-    /** Returns whether all of these nodes except at most one have had this release at the same time. */
-    public boolean wereUpgradedExceptOne(List<NodeId> nodes) {
-        return onLastRelease.stream()
-                .anyMatch(last -> nodes.stream().filter(last::contains).count() <= 1);
-    }
 }
