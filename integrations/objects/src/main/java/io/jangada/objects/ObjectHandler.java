@@ -13,8 +13,8 @@ record ObjectHandler<S>(ObjectMember<S> member, ObjectModel<S> model) implements
     @Override
     public CompletableFuture<SessionReply<byte[]>> propose(byte[] command, Duration timeout) {
         if (!RequestCodec.convertForLog(command)) {
-            return CompletableFuture.failedFuture(
-                    new CommandRejectedException("The bytes are no Command. Send it with a ReplicatedClient", null));
+            return CompletableFuture.failedFuture(new CommandRejectedException(
+                    "The bytes are no Command. Send it with a ReplicatedClient of release 0.8.0 or later", null));
         }
         return member.propose(command, timeout);
     }

@@ -299,7 +299,7 @@ final class ObjectMember<S> {
 
         @Override
         public boolean accepts(TableSet data) {
-            return keeper.isSettled(data);
+            return machine.isUpgraded() && keeper.isSettled(data);
         }
 
         @Override

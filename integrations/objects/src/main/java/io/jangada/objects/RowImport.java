@@ -27,9 +27,7 @@ final class RowImport {
     static <S> CommandEffect run(ObjectModel<S> model, byte[] request, UserCall call) throws IOException {
         JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES + 1);
         boolean writes = json.path("writes").asBoolean();
-        if (writes && !RequestCodec.admitsImports(call.data)) {
-            return rejected("A member may run release 0.7.0. Upgrade and start all members");
-        } else if (json.path("schema").asInt()
+        if (json.path("schema").asInt()
                 != Arrays.hashCode(call.data.table(TableSet.SCHEMA).rows().get(""))) {
             return rejected("The schema has changed during the import. Check that the file fits the new one");
         }

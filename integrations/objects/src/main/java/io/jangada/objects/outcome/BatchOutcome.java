@@ -38,7 +38,7 @@ record BatchOutcome(
     /**
      * The part of the latest outcome that stays in the state.
      *
-     * @param running the announcements of {@link InheritedWork}, or empty
+     * @param running the announcement of {@link InheritedWork}, or empty
      */
     record Head(Id id, long timeMillis, String running) {
         static final Head FIRST = new Head(new Id(0, 0), 0, "");
@@ -71,7 +71,7 @@ record BatchOutcome(
         }
     }
 
-    /** Creates an outcome without handed requests, which release 0.7.0 can apply. */
+    /** Creates an outcome without handed requests. */
     BatchOutcome(
             Id previous,
             Head head,

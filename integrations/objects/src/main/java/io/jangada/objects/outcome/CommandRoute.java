@@ -1,7 +1,10 @@
 package io.jangada.objects.outcome;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.internal.MemberReports;
@@ -31,15 +34,19 @@ import org.jspecify.annotations.Nullable;
  * Takes the commands of sessions from this member to the leader, and ends each when this member applies its outcome.
  * Thread-safe.
  *
- * <p>It hands a command to the instance of the leader, so that only the outcome is committed. All others go through the
- * log: those of clients and groups with release 0.7.0, and those that manage a session. So does a command that cannot
- * be handed or is declined. It does not run there, but gets the exact reason from the node or the sessions.
+ * <p>It hands a command to the instance of the leader, so that only the outcome is committed. The commands that manage
+ * a session go through the log. So does a command that cannot be handed or is declined. It does not run there, but gets
+ * the exact reason from the node or the sessions.
  */
 public final class CommandRoute implements OutcomeMachine.Observer {
     private static final long SWEEP_NANOS = 250_000_000;
 
     /** The commands in flight must leave room for the protocol in the queue of the transport. */
     private static final long MAX_SENT_BYTES = HandedQueue.MAX_BYTES / 2;
+
+    private static final byte[] LOST = RequestCodec.Reply.UNKNOWN.withText(
+            "The result of the command is lost, because this member has lagged too long or the group was restored."
+                    + " Read whether the command took effect before you repeat it");
 
     private static final class Attempt extends CompletableFuture<SessionReply<byte[]>> {
         final HandedRequest handed;
@@ -75,7 +82,6 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     private final RaftNode<SessionReply<byte[]>> node;
     private final OutcomeMachine machine;
     private final Surroundings surroundings;
-    private final ReplyWaiters logged;
     private final HandedRequest.Origin self;
     private final Map<Name, Attempt> attempts = new LinkedHashMap<>();
     private final List<HandedRequest> replies = new ArrayList<>();
@@ -93,7 +99,6 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         this.node = node;
         this.machine = machine;
         this.surroundings = surroundings;
-        this.logged = new ReplyWaiters(machine, surroundings);
         this.self = new HandedRequest.Origin(
                 node.status().raft().self(), surroundings.clock().nanoTime());
         // The lock delays the first message until the link is known.
@@ -135,8 +140,14 @@ public final class CommandRoute implements OutcomeMachine.Observer {
             byte[] command, Duration timeout, Proposer<byte[]> log, @Nullable Handed session) {
         SessionFormat.Header header = SessionFormat.read(ByteBuffer.wrap(command));
         NodeStatus status = node.status();
-        if (!canHand(command, header, status)) {
-            return logged.outcomeOf(log.propose(command, timeout), timeout);
+        boolean isCommand = header.sequence() >= SessionCommand.FIRST_ORDERED_SEQUENCE
+                && OutcomeMachine.isCommand(command, SessionCommand.EXECUTE_HEADER_BYTES);
+        if (isCommand && serves(status) && !machine.isUpgraded()) {
+            // Before that entry, the log would store the command as an open request, which the leader rejects.
+            return CompletableFuture.failedFuture(new NotLeaderException("This member has not applied the entry UPGRADE"
+                    + " yet, and the command had no effect. Start all members, and check the log of the leader"));
+        } else if (!isCommand || !canHand(command, status)) {
+            return log.propose(command, timeout).thenCompose(this::withResult);
         }
         boolean isRepeated = header.nowMillis() == SessionFormat.CLOCK_OF_REPETITION;
         Name name = new Name(header.sessionId(), header.sequence());
@@ -170,11 +181,22 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         return attempt;
     }
 
-    private boolean canHand(byte[] command, SessionFormat.Header header, NodeStatus status) {
-        return header.sequence() >= SessionCommand.FIRST_ORDERED_SEQUENCE
-                && OutcomeMachine.isCommand(command, SessionCommand.EXECUTE_HEADER_BYTES)
-                && command.length <= link.config().limits().maxCommandBytes()
-                && machine.isUpgraded()
+    /** Replaces the number that a session stores for a command by the result of that command. */
+    private CompletableFuture<SessionReply<byte[]>> withResult(SessionReply<byte[]> reply) {
+        if (!(reply instanceof SessionReply.Done<byte[]> done)
+                || OutcomeMachine.kindOf(done.result()) != OutcomeMachine.ACCEPTED) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        long number = OutcomeMachine.numberIn(done.result());
+        ObjectVersion version = machine.version();
+        return version.requests.has(number)
+                ? CompletableFuture.failedFuture(unknown("The log has it without an outcome"))
+                : CompletableFuture.completedFuture(
+                        new SessionReply.Done<>(requireNonNullElse(version.replyTo(number), LOST), done.duplicate()));
+    }
+
+    private boolean canHand(byte[] command, NodeStatus status) {
+        return command.length <= link.config().limits().maxCommandBytes()
                 && serves(status)
                 && !status.raft().leader().isNone()
                 && (status.raft().leads() || link.config().options().forwardProposals());
@@ -257,10 +279,8 @@ public final class CommandRoute implements OutcomeMachine.Observer {
             remove(attempt);
         }
         switch (message.kind) {
-            case DECLINED -> {
-                Duration left = timeLeft(attempt);
-                follow(attempt, logged.outcomeOf(attempt.log.propose(attempt.command, left), left));
-            }
+            case DECLINED ->
+                follow(attempt, attempt.log.propose(attempt.command, timeLeft(attempt)).thenCompose(this::withResult));
             case OVERLOADED -> attempt.completeExceptionally(overloaded());
             default -> failUnknown(attempt, "The leader does not have it");
         }
@@ -281,8 +301,12 @@ public final class CommandRoute implements OutcomeMachine.Observer {
     }
 
     private static void failUnknown(Attempt attempt, String reason) {
-        attempt.completeExceptionally(new OutcomeUnknownException(
-                reason + ", so the command may or may not take effect. Repeat it only with an idempotency key"));
+        attempt.completeExceptionally(unknown(reason));
+    }
+
+    private static OutcomeUnknownException unknown(String reason) {
+        return new OutcomeUnknownException(
+                reason + ", so the command may or may not take effect. Repeat it only with an idempotency key");
     }
 
     /** Ends an attempt whose outcome this member has applied earlier, or has skipped with a snapshot. */
@@ -290,7 +314,7 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         SessionReply<byte[]> stored = machine.replyTo(attempt.handed.name, 0, 0);
         boolean isExecuted = stored instanceof SessionReply.Done;
         if (stored != null && isExecuted && remove(attempt)) {
-            follow(attempt, logged.outcomeOf(CompletableFuture.completedFuture(stored), timeLeft(attempt)));
+            follow(attempt, withResult(stored));
         }
         return isExecuted;
     }
@@ -380,7 +404,6 @@ public final class CommandRoute implements OutcomeMachine.Observer {
 
     /** Fails the open calls, after the node has been closed. */
     public void close() {
-        logged.close();
         fail(attempt -> true, "The member was closed");
     }
 }

@@ -42,9 +42,6 @@ final class HandedWork {
 
     private Deque<HandedRequest> waiting = new ArrayDeque<>();
 
-    /** The requests in the log up to this number run before the waiting ones, because they can be earlier calls. */
-    private long lastLogged;
-
     /**
      * A group costs a commit, and is rejected as a whole. So its size doubles while it runs faster than that commit.
      */
@@ -65,20 +62,15 @@ final class HandedWork {
         this.ownTerm = ByteBuffer.allocate(Long.BYTES).putLong(queue.term).array();
     }
 
-    /**
-     * Returns the next request, unless an open request of the log precedes it. Removes those that must not run.
-     *
-     * @param committed a version from after the upgrade, when the log has got its last ordered command
-     */
+    /** Returns the next request. Removes those that must not run. */
     @Nullable
-    HandedRequest next(ObjectVersion committed, @Nullable PendingWork logged) {
+    HandedRequest next() {
         while (true) {
             if (waiting.isEmpty()) {
                 waiting = queue.takeAll(waiting);
-                lastLogged = committed.requests.last();
             }
             HandedRequest first = waiting.peek();
-            if (first == null || (logged != null && logged.number <= lastLogged)) {
+            if (first == null) {
                 return null;
             }
             long latest = ahead.getOrDefault(first.name.session(), 0L);

@@ -7,6 +7,11 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.jangada.api.Leadership;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.NodeId;
+import io.jangada.objects.outcome.HandedRequest.Kind;
+import io.jangada.objects.outcome.HandedRequest.Name;
+import io.jangada.objects.outcome.HandedRequest.Origin;
+import io.jangada.objects.outcome.HandedRequest.Ticket;
 import io.jangada.session.SessionClock;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
@@ -30,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManualLeader {
     private static final long TERM = 1;
+    private static final Ticket TICKET = new Ticket(new Origin(NodeId.of(1), 1), TERM, 1);
     private static final int MAX_ENTRY_BYTES = Limits.DEFAULT.maxCommandBytes();
 
     /** More runs at one time than this number plus one for each few stored bytes are an endless loop. */
@@ -42,6 +48,7 @@ public final class ManualLeader {
     private final List<String> failures = new ArrayList<>();
     private final TransactionRunner.Program program;
     private final Consumer<byte[]> events;
+    private final HandedQueue queue = new HandedQueue(TERM, MAX_ENTRY_BYTES, reply -> {});
     private final TransactionRunner runner;
     private long nowMillis;
     private long index;
@@ -74,7 +81,7 @@ public final class ManualLeader {
                 parts,
                 () -> CompletableFuture.completedFuture(Instant.ofEpochMilli(nowMillis)),
                 machine,
-                new HandedQueue(TERM, MAX_ENTRY_BYTES, reply -> {}),
+                queue,
                 parts,
                 bounds,
                 Duration.ofDays(1),
@@ -96,11 +103,17 @@ public final class ManualLeader {
         }
         // One session for all calls would expire when the clock jumps.
         long session = ((SessionReply.Opened<byte[]>) apply(SessionCommand.open(nowMillis))).sessionId();
-        apply(SessionCommand.of(session, 1, 0, nowMillis, request));
-        apply(SessionCommand.close(session, nowMillis));
-        long number = machine.version().requests.last();
-        settle();
-        return requireNonNull(machine.version().replyTo(number));
+        queue.add(new HandedRequest(Kind.FIRST, TICKET, new Name(session, 1), 0, request, nanoTime()));
+        try {
+            settle();
+        } finally {
+            apply(SessionCommand.close(session, nowMillis));
+        }
+        return requireNonNull(machine.version().replyTo(machine.version().requests.last()));
+    }
+
+    private long nanoTime() {
+        return nowMillis * TimeUnit.MILLISECONDS.toNanos(1); // Only differences count, so it may overflow.
     }
 
     /** Runs a query on the committed data. */
@@ -226,7 +239,7 @@ public final class ManualLeader {
 
         @Override
         public long nanoTime() {
-            return nowMillis * TimeUnit.MILLISECONDS.toNanos(1); // Only differences count, so it may overflow.
+            return ManualLeader.this.nanoTime();
         }
 
         @Override

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of a replicated object. It is a function of bytes, and runs no code of the user.
  *
- * <p>A request only gets a number, which its session stores: when the log has the request, or with its outcome if it
- * was {@linkplain CommandRoute handed} to the leader. The entries of the leader need no session, because a repetition
- * has no effect.
+ * <p>A command is {@linkplain CommandRoute handed} to the leader, and gets a number with its outcome. Its session
+ * stores only that number. Before the entry {@code UPGRADE}, a command in the log becomes an <i>open request</i> with
+ * such a number. The entries of the leader need no session, because a repetition has no effect.
  */
 public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> {
     /** The first byte of requests and of the leader's entries. The commands of sessions start with another one. */
@@ -76,9 +76,6 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     /** An outcome, and the data after it. */
     record Proposed(BatchOutcome outcome, TableSet data) {}
 
-    /** The term of the latest request, and the highest number from before that term. */
-    private record TermStart(long term, long lastRequest) {}
-
     final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final Requests requests = new Requests();
 
@@ -89,7 +86,6 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     final Map<BatchOutcome.Id, Proposed> proposed = new ConcurrentHashMap<>();
 
     private volatile ObjectVersion version = ObjectVersion.EMPTY;
-    private volatile TermStart termStart = new TermStart(0, 0);
     private volatile RowMap restoredSchema = RowMap.EMPTY;
     private volatile long sessionBytes;
     private volatile boolean upgraded;
@@ -109,17 +105,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
         return sessionBytes;
     }
 
-    /** Returns whether the state records that no member runs 0.7.0, which then refuses it. Thread-safe. */
-    boolean isUpgraded() {
+    /** Returns whether the sessions keep the order, so that the log executes no command. Thread-safe. */
+    public boolean isUpgraded() {
         return upgraded;
-    }
-
-    /** Returns the highest request number from before this term, which must be the current one. Thread-safe. */
-    long lastRequestBefore(long term) {
-        // A request sets termStart before version, so this method reads them in the opposite order.
-        long last = version.requests.last();
-        TermStart start = termStart;
-        return start.term == term ? start.lastRequest : last;
     }
 
     /** See {@link ExecutesAhead.Table#replyTo}. Thread-safe. */
@@ -359,9 +347,6 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
                 // The sessions count the length of this text, so it must be the same in all releases.
                 return RequestCodec.Reply.OVERLOADED.withText(
                         "Too many commands wait for the leader, and this call had no effect. Send fewer at once");
-            }
-            if (term != termStart.term) {
-                termStart = new TermStart(term, version.requests.last());
             }
             long perMilli = ObjectVersion.NUMBERS_PER_MILLI;
             version = version.withRequests(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A command that the leader has to run: an open request, a timer that is due, or the expiry of keys. */
+/** Work of the leader: a handed request, a due timer, the expiry of keys, or an open request, which it rejects. */
 final class PendingWork {
     static final long HANDED = -1;
 
@@ -93,15 +93,6 @@ final class PendingWork {
     /** Returns whether this is a timer whose latest run may have ended a JVM. */
     boolean isSuspect() {
         return plannedMillis > dueMillis;
-    }
-
-    /**
-     * Returns how long this request has waited, or 0 for a timer. The latest request and the time of the group must
-     * both show that time, because either can be ahead.
-     */
-    long waitedMillis(ObjectVersion version, long clockMillis) {
-        long latestMillis = version.requests.last() / ObjectVersion.NUMBERS_PER_MILLI;
-        return number == 0 ? 0 : Math.min(latestMillis, clockMillis) - dueMillis;
     }
 
     /** Returns the data for the command. A timer is removed first, so that its command can schedule it again. */

@@ -17,11 +17,6 @@ public final class RequestCodec {
     private static final byte COMMAND = 'T';
     private static final byte QUERY = 'V';
 
-    /** Clients of 0.7.0 use these letters for most classes. */
-    private static final byte PLAIN_COMMAND = 'C';
-
-    private static final byte PLAIN_QUERY = 'Q';
-
     /** The kinds of replies. */
     public enum Reply {
         RESULT('R'),
@@ -79,7 +74,7 @@ public final class RequestCodec {
         return framed(FORMAT, COMMAND, markedComplete(json));
     }
 
-    /** Appends a space, which states that the JSON has all fields of its sender. A client of 0.7.0 omits empty ones. */
+    /** Appends a space, which states that the JSON has all fields of its sender. */
     public static byte[] markedComplete(byte[] json) {
         byte[] marked = Arrays.copyOf(json, json.length + 1);
         marked[json.length] = ' ';
@@ -95,7 +90,7 @@ public final class RequestCodec {
     }
 
     public static boolean isRemoteQuery(byte[] request) {
-        return letterAt(request, 0) == QUERY || letterAt(request, 0) == PLAIN_QUERY;
+        return letterAt(request, 0) == QUERY;
     }
 
     /**
@@ -106,7 +101,7 @@ public final class RequestCodec {
         int start = SessionCommand.EXECUTE_HEADER_BYTES;
         if (sessionCommand.length < start) {
             return true; // It manages the session, and has no request.
-        } else if (letterAt(sessionCommand, start) != COMMAND && letterAt(sessionCommand, start) != PLAIN_COMMAND) {
+        } else if (letterAt(sessionCommand, start) != COMMAND) {
             return false;
         } else if (sessionCommand.length == start + HEADER_BYTES || sessionCommand[start + HEADER_BYTES] != '[') {
             return false;
@@ -114,11 +109,6 @@ public final class RequestCodec {
         sessionCommand[start] = OutcomeMachine.FORMAT;
         sessionCommand[start + 1] = OutcomeMachine.COMMAND;
         return true;
-    }
-
-    /** Returns whether no member runs 0.7.0, which would pass the import of a remote client to the log. */
-    public static boolean admitsImports(TableSet data) {
-        return !data.table(StateLimit.TABLE).rows().isEmpty();
     }
 
     /** Returns the letter of the frame at this offset, or 0 if it has another format. */

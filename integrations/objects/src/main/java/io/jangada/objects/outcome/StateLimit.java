@@ -86,15 +86,14 @@ public final class StateLimit {
         return Math.min(MAX_PART_BYTES, Math.max(Math.min(room / 2, room - otherBytes), stored.getLong() / 2));
     }
 
-    /** Returns the change that stores the limit, unless the data has it, or a member of 0.7.0 would ignore it. */
+    /** Returns the change that stores the limit, unless the data has it. */
     List<TableSet.Change> changesFor(TableSet data) {
         long step = Math.max(1, maxBytes / STEPS);
         byte[] row = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(maxBytes - (machine.sessionBytes() / step + 1) * step)
                 .putLong(leastRoomBytes)
                 .array();
-        return !machine.isUpgraded()
-                        || Arrays.equals(row, data.table(TABLE).rows().get(""))
+        return Arrays.equals(row, data.table(TABLE).rows().get(""))
                 ? List.of()
                 : List.of(new TableSet.Change(TABLE, "", row));
     }

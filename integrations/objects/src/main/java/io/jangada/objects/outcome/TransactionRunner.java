@@ -34,6 +34,8 @@ public final class TransactionRunner {
     private static final long TICK_NANOS = 50_000_000;
     private static final long RETRY_NANOS = 200_000_000;
     private static final long MAX_ALARM_MILLIS = 10_000;
+    private static final String OPEN_REQUEST = "It was sent before the group had the entry UPGRADE, or by a client of"
+            + " release 0.7.0 or older. Upgrade such a client, and send it again";
 
     /** The code of the user. */
     public interface Program {
@@ -122,7 +124,7 @@ public final class TransactionRunner {
         this.surroundings = surroundings;
         this.clock = new CommandClock(groupTime, surroundings.clock());
         this.limit = new StateLimit(machine, bounds.stateBytes);
-        this.inherited = new InheritedWork(machine, leadership.term());
+        this.inherited = new InheritedWork(machine.version().head);
         this.queue = queue;
         this.handed = new HandedWork(queue, machine, surroundings.clock()::nanoTime);
     }
@@ -172,28 +174,30 @@ public final class TransactionRunner {
 
     private synchronized @Nullable Running next() {
         while (!recovering && inFlight < MAX_IN_FLIGHT && leadership.isActive()) {
-            boolean isUpgraded = machine.isUpgraded();
             ObjectVersion committed = machine.version();
             if (inFlight == 0 && batch.commands == 0) {
                 data = committed.data();
                 head = committed.head;
                 lastRequest = 0;
                 limit.uncommittedEventBytes = 0;
-                inherited.resetTo(head.running());
+                inherited.resetTo(head);
                 handed.reset();
             }
             long nowNanos = surroundings.clock().nanoTime();
-            PendingWork work = program.accepts(data) ? choose(committed, isUpgraded, nowNanos) : null;
+            PendingWork work = program.accepts(data) ? choose(committed, nowNanos) : null;
             if (work == null) {
                 break;
+            } else if (work.number > 0) {
+                add(work, CommandEffect.rejected(OPEN_REQUEST));
+                continue;
             }
             Clearance clearance =
                     isHanded(work) ? handed.clearanceOf(work, data, committed) : inherited.clearanceOf(work, committed);
-            CommandEffect rejection = rejectionOf(work, clearance, committed);
+            CommandEffect rejection = rejectionOf(work, clearance);
             if (rejection != null) {
                 add(work, rejection);
             } else if (clearance == Clearance.ANNOUNCE) {
-                announce(work, committed);
+                announce(work);
             } else if (clearance == Clearance.WAIT) {
                 break;
             } else {
@@ -216,20 +220,21 @@ public final class TransactionRunner {
     }
 
     /** Returns the next command, or null. The runner wakes when the time is known, and when a timer is due. */
-    private @Nullable PendingWork choose(ObjectVersion committed, boolean isUpgraded, long nowNanos) {
-        PendingWork request = PendingWork.requestAfter(committed, lastRequest);
+    private @Nullable PendingWork choose(ObjectVersion committed, long nowNanos) {
+        PendingWork open = PendingWork.requestAfter(committed, lastRequest);
         PendingWork timer = PendingWork.firstTimer(data);
-        HandedRequest direct = isUpgraded ? handed.next(committed, request) : null;
-        inherited.trim(request, timer);
-        if (request != null || timer != null || direct != null) {
+        HandedRequest direct = handed.next();
+        inherited.trim(timer);
+        if (open != null || timer != null || direct != null) {
             if (!clock.read(head.timeMillis(), nowNanos, this::wake)) {
                 return null;
             }
             inherited.timeIs(clock.groupMillis);
         }
-        // These are first, so that no command can schedule a timer among the announced ones.
-        if (inherited.wasRunning(request) || inherited.wasRunning(timer)) {
-            return inherited.wasRunning(request) ? request : timer;
+        PendingWork request = null;
+        // The announced timers precede all runs, so that no command can schedule a timer among them.
+        if (open != null || inherited.wasRunning()) {
+            return open != null ? open : timer;
         } else if (direct != null) {
             long arrivalMillis = clock.groupMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - direct.arrivalNanos);
             request = PendingWork.handed(direct.name.id(), arrivalMillis, direct.request);
@@ -242,14 +247,12 @@ public final class TransactionRunner {
         return work;
     }
 
-    private @Nullable CommandEffect rejectionOf(PendingWork work, Clearance clearance, ObjectVersion committed) {
-        long waitedMillis =
-                isHanded(work) ? clock.groupMillis - work.dueMillis : work.waitedMillis(committed, clock.groupMillis);
+    private @Nullable CommandEffect rejectionOf(PendingWork work, Clearance clearance) {
         if (clearance == Clearance.REJECT) {
             return CommandEffect.rejected(InheritedWork.REASON).harming(Harm.MAY_END_JVM);
         } else if (refusal != null && refusal.id.equals(work.id)) {
             return CommandEffect.rejected(refusal.reason).harming(Harm.MAY_STALL);
-        } else if (waitedMillis > deadlineMillis) {
+        } else if (isHanded(work) && clock.groupMillis - work.dueMillis > deadlineMillis) {
             return CommandEffect.none(RequestCodec.Reply.OVERLOADED.withText("The command has waited for more than "
                     + deadlineMillis + " ms, and had no effect. Look for slow commands in the log of the leader, or"
                     + " send fewer"));
@@ -257,14 +260,14 @@ public final class TransactionRunner {
         return null;
     }
 
-    private void announce(PendingWork work, ObjectVersion committed) {
+    private void announce(PendingWork work) {
         flush();
         if (recovering) {
             return;
         } else if (isHanded(work)) {
             change(handed.announce(data, roomBytes()));
         } else {
-            inherited.announce(work, committed, data);
+            inherited.announce(work, data);
         }
         propose();
     }
@@ -354,7 +357,7 @@ public final class TransactionRunner {
             return;
         }
         change(limit.changesFor(data));
-        inherited.trim(PendingWork.requestAfter(machine.version(), lastRequest), PendingWork.firstTimer(data));
+        inherited.trim(PendingWork.firstTimer(data));
         BatchOutcome.Id previous = head.id();
         head = new BatchOutcome.Head(
                 new BatchOutcome.Id(leadership.term(), ++lastSequence), clock.commandMillis, inherited.running());

@@ -58,8 +58,6 @@ public final class SchemaKeeper {
     private enum Standing {
         SERVES,
         WAITS,
-        /** The member is reachable and sends no report, so it runs 0.7.0. */
-        SILENT,
         REFUSES
     }
 
@@ -104,7 +102,7 @@ public final class SchemaKeeper {
     /** The schema at which the start has tried the pending migrations, or null. */
     private volatile byte @Nullable [] tried;
 
-    /** The fit whose additions the leader has not stored, because it runs 0.7.0 or the state is full. */
+    /** The fit whose additions the leader has not stored, because the state is full. */
     private volatile @Nullable Fit declined;
 
     /** The reason why this leader must repeat its latest step, or null. */
@@ -417,12 +415,12 @@ public final class SchemaKeeper {
         }
     }
 
-    /** Returns the standings of the members that answer, and on the leader also of those that are reachable. */
+    /** Returns the standings of the members that answer, and on the leader also of the reachable witnesses. */
     private NavigableMap<NodeId, Standing> standingsOf(Map<NodeId, byte[]> reports) {
         NavigableMap<NodeId, Standing> all = new TreeMap<>();
         node.progress().stream()
-                .filter(peer -> peer.unheardForNanos() < SURVEY.toNanos())
-                .forEach(peer -> all.put(peer.node(), Standing.SILENT));
+                .filter(peer -> peer.unheardForNanos() < SURVEY.toNanos() && isWitness(peer.node()))
+                .forEach(peer -> all.put(peer.node(), Standing.WAITS));
         reports.forEach((id, report) -> all.put(id, Standing.valueOf(new String(report, UTF_8))));
         all.put(node.status().raft().self(), standing());
         // A witness has no classes. It completes the majority for a migration only if no member can serve without it.
@@ -439,9 +437,7 @@ public final class SchemaKeeper {
         List<NodeId> waiting = standings.keySet().stream()
                 .filter(id -> standings.get(id) == Standing.WAITS && members.isVoter(id))
                 .toList();
-        boolean migrates = own == Standing.WAITS
-                && 2 * waiting.size() > members.voters().size()
-                && !standings.containsValue(Standing.SILENT);
+        boolean migrates = own == Standing.WAITS && 2 * waiting.size() > members.voters().size();
         Lead current = activeLead();
         if (current == null) {
             Standing leader = standings.get(status.leader());

@@ -32,7 +32,7 @@ final class HandedWorkTest {
         TableSet data = TableSet.EMPTY;
         for (int done = 0; done < COMMANDS; ) {
             ObjectVersion committed = ObjectVersion.initial(data, Map.of(), 1);
-            HandedRequest next = requireNonNull(handed.next(committed, null));
+            HandedRequest next = requireNonNull(handed.next());
             PendingWork work = PendingWork.handed(next.name.id(), 0, next.request);
             if (handed.clearanceOf(work, data, committed) == Clearance.ANNOUNCE) {
                 List<TableSet.Change> changes = handed.announce(data, 1 << 20);
@@ -57,7 +57,7 @@ final class HandedWorkTest {
         var name = new HandedRequest.Name(1, 1);
         queue.add(new HandedRequest(HandedRequest.Kind.QUERY, TICKET, name, 0, new byte[0], 0));
 
-        assertThat(new HandedWork(queue, new OutcomeMachine(), () -> 0).next(ObjectVersion.EMPTY, null))
+        assertThat(new HandedWork(queue, new OutcomeMachine(), () -> 0).next())
                 .isNull();
 
         assertThat(replies).map(reply -> reply.kind).containsExactly(HandedRequest.Kind.LOST);
@@ -74,7 +74,7 @@ final class HandedWorkTest {
         var name = new HandedRequest.Name(1, 1);
         var command = new HandedRequest(HandedRequest.Kind.FIRST, TICKET, name, 0, new byte[2], 0);
         queue.add(command);
-        assertThat(handed.next(ObjectVersion.EMPTY, null)).isSameAs(command);
+        assertThat(handed.next()).isSameAs(command);
         queue.add(command.as(HandedRequest.Kind.QUERY));
 
         queue.close();

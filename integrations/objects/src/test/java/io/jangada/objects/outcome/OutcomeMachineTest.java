@@ -1,7 +1,6 @@
 package io.jangada.objects.outcome;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,13 +11,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -157,28 +154,22 @@ final class OutcomeMachineTest {
     }
 
     @Test
-    void waitingCallersGetTheirRepliesFromASnapshotOrLearnThatTheyAreLost() throws IOException {
+    void aSnapshotHasTheRecentRepliesAndTheOpenRequests() throws IOException {
         long expired = request(1, "2C1");
         long answered = request(2, "2C2");
         long open = request(3, "2C3");
-        OutcomeMachine follower = new OutcomeMachine();
-        follower.restore(
-                index, 1, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
-        ReplyWaiters waiters = new ReplyWaiters(follower, Surroundings.on(Runnable::run));
-        List<CompletableFuture<byte[]>> calls = List.of(expired, answered, open).stream()
-                .map(number -> waiters.await(number, Duration.ofMinutes(1)))
-                .toList();
         apply(outcome(FIRST, 1, 1, expired, "1"));
         apply(outcome(new BatchOutcome.Id(1, 1), 2, 700_000, answered, "2"));
 
+        OutcomeMachine follower = new OutcomeMachine();
         follower.restore(
                 index, 1, new ByteArrayInputStream(bytesOf(machine.snapshot().orElseThrow())));
 
-        assertThat(calls.get(0).join()).asString().startsWith("1UThe result of the command is lost");
-        assertThat(calls.get(1).join()).asString().isEqualTo("1R2");
-        assertThat(calls.get(2)).isNotDone();
+        assertThat(follower.version().replyTo(expired)).isNull();
+        assertThat(follower.version().replyTo(answered)).asString().isEqualTo("1R2");
+        assertThat(follower.version().requests.has(open)).isTrue();
         follower.apply(++index, 1, outcome(new BatchOutcome.Id(1, 2), 3, 700_000, open, "3"));
-        assertThat(calls.get(2).join()).asString().isEqualTo("1R3");
+        assertThat(follower.version().replyTo(open)).asString().isEqualTo("1R3");
     }
 
     @Test
@@ -195,15 +186,5 @@ final class OutcomeMachineTest {
     @Test
     void logOfAnotherFormatIsRefused() {
         assertThatThrownBy(() -> request(1, "1Sstate Bank")).hasMessageContaining("in format 2");
-    }
-
-    @Test
-    void oneClockThatIsAheadDoesNotAgeARequest() {
-        ObjectVersion.Series requests = ObjectVersion.EMPTY.requests.plus(5_000_000, new byte[0]);
-        ObjectVersion version = ObjectVersion.EMPTY.withRequests(requests.plus(65_000_000, new byte[0]));
-        PendingWork first = requireNonNull(PendingWork.requestAfter(version, 0));
-
-        assertThat(first.waitedMillis(version, 5_001)).isEqualTo(1);
-        assertThat(first.waitedMillis(version, 900_000)).isEqualTo(60_000);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.Leadership;
+import io.jangada.core.model.NodeId;
 import io.jangada.objects.outcome.CommandEffect.Harm;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
@@ -15,9 +16,9 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -25,16 +26,19 @@ import org.junit.jupiter.api.Test;
 
 /** Orders of events that the simulation draws too rarely. Each command appends its letter to one row. */
 final class TransactionRunnerTest {
+    private static final HandedRequest.Ticket TICKET =
+            new HandedRequest.Ticket(new HandedRequest.Origin(NodeId.of(1), 1), 2, 1);
+
     private record Proposal(Runnable commit, CompletableFuture<SessionReply<byte[]>> reply) {}
 
     private final Scheduler time = new Scheduler();
     private final VirtualProcess process = new VirtualProcess(time);
-    private final long majorityMillis = process.epochMillis();
     private final OutcomeMachine machine = new OutcomeMachine();
     private final Deque<Proposal> proposals = new ArrayDeque<>();
     private final List<Long> commandTimes = new ArrayList<>();
+    private final Map<HandedRequest.Name, HandedRequest> requests = new HashMap<>();
+    private final HandedQueue queue = new HandedQueue(2, 1 << 20, this::repeat);
     private long index;
-    private long logTerm = 1;
     private long sequence;
 
     TransactionRunnerTest() {
@@ -42,12 +46,18 @@ final class TransactionRunnerTest {
     }
 
     private SessionReply<byte[]> apply(byte[] entry) {
-        return machine.apply(++index, logTerm, entry);
+        return machine.apply(++index, 1, entry);
     }
 
-    private long request(String letter) {
-        apply(SessionCommand.of(1, ++sequence, 0, majorityMillis, ("2C" + letter).getBytes(UTF_8)));
-        return machine.version().requests.last();
+    private void request(String letter) {
+        var name = new HandedRequest.Name(1, ++sequence);
+        byte[] request = ("2C" + letter).getBytes(UTF_8);
+        requests.put(name, new HandedRequest(HandedRequest.Kind.FIRST, TICKET, name, 0, request, process.nanoTime()));
+        queue.add(requireNonNull(requests.get(name)));
+    }
+
+    private void repeat(HandedRequest declined) {
+        process.after(1, () -> queue.add(requireNonNull(requests.get(declined.name))));
     }
 
     private void pass(long millis) {
@@ -69,7 +79,7 @@ final class TransactionRunnerTest {
         return new String(data.table("t").rows().getOrDefault("", new byte[0]), UTF_8);
     }
 
-    private TransactionRunner lead(long term, Consumer<String> duringCommand) {
+    private TransactionRunner lead(Consumer<String> duringCommand) {
         TransactionRunner.Program program = (request, call, nowMillis) -> {
             String letter = new String(request, 2, 1, UTF_8);
             duringCommand.accept(letter);
@@ -81,21 +91,21 @@ final class TransactionRunnerTest {
             throw new AssertionError("no command needs a random number");
         });
         TransactionRunner runner = new TransactionRunner(
-                new Term(term),
+                new Term(queue.term),
                 () -> CompletableFuture.completedFuture(Instant.ofEpochMilli(process.epochMillis())),
                 machine,
-                new HandedQueue(term, 1 << 20, reply -> {}),
+                queue,
                 program,
                 TransactionRunner.Bounds.DEFAULT,
                 Duration.ofMinutes(1),
                 surroundings);
-        runner.wake();
+        runner.start();
         return runner;
     }
 
     @Test
     void aSlowCommandDoesNotContinueDiscardedData() {
-        TransactionRunner runner = lead(1, letter -> {
+        TransactionRunner runner = lead(letter -> {
             if (letter.equals("c") && lettersIn(machine.version().data()).isEmpty()) {
                 Proposal first = proposals.remove();
                 first.reply.completeExceptionally(new TimeoutException());
@@ -111,28 +121,34 @@ final class TransactionRunnerTest {
         for (int i = 0; i < 5; i++) {
             commitNext();
         }
-        assertThat(lettersIn(machine.version().data())).isEqualTo("abc");
+        assertThat(lettersIn(machine.version().data())).isEqualTo("acb");
     }
 
     @Test
-    void anEarlierTimerDoesNotReplaceTheAnnouncementOfACommand() {
-        long number = request("x");
-        String id = requireNonNull(PendingWork.requestAfter(machine.version(), 0)).id;
+    void aLeaderRejectsOpenRequestsAndAnnouncedTimersAndThenServes() {
+        List<Long> open = new ArrayList<>();
+        for (String request : List.of("2Cx", "2Ly")) {
+            apply(SessionCommand.of(1, ++sequence, 0, process.epochMillis(), request.getBytes(UTF_8)));
+            open.add(machine.version().requests.last());
+        }
         long dueMillis = process.epochMillis() - 1;
-        apply(new BatchOutcome(
-                        BatchOutcome.Head.FIRST.id(),
-                        new BatchOutcome.Head(new BatchOutcome.Id(1, 1), 0, id),
-                        TimerRows.schedule(TableSet.EMPTY, "timer", dueMillis, dueMillis, "2Ct".getBytes(UTF_8)),
-                        List.of(),
-                        Map.of())
-                .encode());
-        List<String> runs = new ArrayList<>();
+        var timer = TimerRows.schedule(TableSet.EMPTY, "timer", dueMillis, dueMillis, "2Ct".getBytes(UTF_8));
+        String running = requireNonNull(PendingWork.requestAfter(machine.version(), 0)).id
+                + requireNonNull(PendingWork.firstTimer(TableSet.EMPTY.with(timer))).id;
+        BatchOutcome.Head head = new BatchOutcome.Head(new BatchOutcome.Id(1, 1), 0, running);
+        apply(new BatchOutcome(BatchOutcome.Head.FIRST.id(), head, timer, List.of(), Map.of()).encode());
+        request("a");
 
-        lead(2, runs::add);
+        lead(letter -> {});
         commitNext();
 
-        assertThat(runs).isEmpty();
-        assertThat(machine.version().replyTo(number)).asString().contains("Two leaders have stopped");
+        assertThat(lettersIn(machine.version().data())).isEqualTo("a");
+        assertThat(machine.version().requests.map().rows()).isEmpty();
+        assertThat(open)
+                .map(machine.version()::replyTo)
+                .allSatisfy(reply -> assertThat(reply).asString().startsWith("1X").contains("send it again"));
+        assertThat(requireNonNull(PendingWork.firstTimer(machine.version().data())).isSuspect())
+                .isTrue();
     }
 
     @Test
@@ -181,22 +197,10 @@ final class TransactionRunnerTest {
     }
 
     @Test
-    void aLeaderStoresItsLimitOnlyAfterTheUpgradeOfAllMembers() {
-        request("a");
-        lead(1, letter -> {});
-        commitNext();
-
-        assertThat(machine.isUpgraded()).isFalse();
-        assertThat(machine.version().data().tables()).containsOnlyKeys("t");
-    }
-
-    @Test
     void eventsInFlightCountAndAListenerHasRoomInAFullState() {
         StateLimit limit = new StateLimit(machine, 16_000);
-        request("a");
-        apply(SessionCommand.of(1, ++sequence, 0, majorityMillis, "2Lb".getBytes(UTF_8)));
-        PendingWork ofCaller = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
-        PendingWork ofListener = requireNonNull(PendingWork.requestAfter(machine.version(), ofCaller.number));
+        PendingWork ofCaller = PendingWork.handed("a", 0, "2Ca".getBytes(UTF_8));
+        PendingWork ofListener = PendingWork.handed("b", 0, "2Lb".getBytes(UTF_8));
         byte[] reply = RequestCodec.Reply.RESULT.withText("");
         CommandEffect emits = new CommandEffect(reply, List.of(), List.of(new byte[1]));
         CommandEffect reads = CommandEffect.none(reply);
@@ -213,7 +217,7 @@ final class TransactionRunnerTest {
 
     @Test
     void theTimeOfCommandsWaitsForASmallErrorOfTheClockButNotForALargeOne() {
-        TransactionRunner runner = lead(1, letter -> {});
+        TransactionRunner runner = lead(letter -> {});
         long day = Duration.ofDays(1).toMillis();
         for (long shiftMillis : List.of(0L, -10_000L, day, -day)) {
             process.shiftWallClock(shiftMillis);
@@ -224,26 +228,6 @@ final class TransactionRunnerTest {
 
         assertThat(commandTimes.get(1)).isEqualTo(commandTimes.get(0));
         assertThat(commandTimes.get(3)).isLessThan(commandTimes.get(0) + 10_000);
-    }
-
-    @Test
-    void aLateRunnerAnnouncesOnlyTheRequestsOfEarlierTerms() {
-        request("a");
-        logTerm = 2;
-        request("b");
-        Map<String, Boolean> announced = new TreeMap<>();
-
-        lead(2, letter -> announced.put(letter, isFirstAnnounced(letter)));
-        for (int i = 0; i < 5; i++) {
-            commitNext();
-        }
-
-        assertThat(announced).isEqualTo(Map.of("a", true, "b", false));
-    }
-
-    private boolean isFirstAnnounced(String letter) {
-        PendingWork first = requireNonNull(PendingWork.requestAfter(machine.version(), 0));
-        return first.id.equals(machine.version().head.running()) && new String(first.request(), UTF_8).endsWith(letter);
     }
 
     private final class Term implements Leadership<SessionReply<byte[]>> {

@@ -1,7 +1,6 @@
 package io.jangada.objects.simulation;
 
 import io.jangada.api.error.NotLeaderException;
-import io.jangada.api.internal.SessionFormat;
 import io.jangada.core.model.NodeId;
 import io.jangada.objects.Command;
 import io.jangada.objects.SimulatedClient;
@@ -9,10 +8,8 @@ import io.jangada.objects.simulation.BankProgram.Order;
 import io.jangada.objects.simulation.BankProgram.Receipt;
 import io.jangada.objects.simulation.BankReleases.Ledger;
 import io.jangada.session.Proposer;
-import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import io.jangada.testkit.virtual.VirtualProcess;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -20,21 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** A remote client, which survives all faults. It sends to changing members, over links that lose and delay. */
 final class BankClient implements Proposer<byte[]> {
     private static final NodeId ID = NodeId.of(1_000);
-    private static final int NUMBERS_OFFSET = 18;
 
     private final SimulatedClient<Ledger> calls;
     private final TransactionRun run;
     private final VirtualProcess process;
-
-    /** A client of 0.7.0 has low sequence numbers. Its commands go through the log, in any order. */
-    private final boolean isOld;
-
     private BankProcess member;
     private int openCalls;
 
-    BankClient(TransactionRun run, boolean isOld) {
+    BankClient(TransactionRun run) {
         this.run = run;
-        this.isOld = isOld;
         process = new VirtualProcess(run.time);
         member = run.anyMember();
         calls = new SimulatedClient<>(member.builder(true), this, process);
@@ -42,8 +33,8 @@ final class BankClient implements Proposer<byte[]> {
 
     CompletableFuture<Receipt> execute(Order order) {
         CompletableFuture<Receipt> result = execute(null, order.command());
-        run.history.called(isOld ? null : this, order, result);
-        result.thenRun(() -> run.history.seen.add(isOld ? "client of 0.7.0" : "remote client"));
+        run.history.called(this, order, result);
+        result.thenRun(() -> run.history.seen.add("remote client"));
         return result;
     }
 
@@ -70,31 +61,16 @@ final class BankClient implements Proposer<byte[]> {
         if (!server.process.isAlive()) {
             return CompletableFuture.failedFuture(new NotLeaderException("The connection was refused"));
         }
-        byte[] sent = isOld ? withLowNumbers(command) : command;
         NodeId id = server.folder.id();
         CompletableFuture<SessionReply<byte[]>> result = new CompletableFuture<>();
         run.network.send(
                 ID,
                 id,
                 server.process,
-                () -> SimulatedClient.serve(server.replica, sent, timeout)
+                () -> SimulatedClient.serve(server.replica, command, timeout)
                         .whenComplete((reply, why) -> run.network.send(id, ID, process, () -> {
                             boolean _ = why == null ? result.complete(reply) : result.completeExceptionally(why);
                         })));
         return result;
-    }
-
-    private byte[] withLowNumbers(byte[] command) {
-        ByteBuffer copy = ByteBuffer.wrap(command.clone());
-        SessionFormat.Header header = SessionFormat.read(copy);
-        copy.putLong(SessionFormat.CLOCK_OFFSET, process.epochMillis()).position(0);
-        if (header.kind() == SessionFormat.Kind.EXECUTE) {
-            copy.position(NUMBERS_OFFSET)
-                    .putLong(header.sequence() - SessionCommand.FIRST_ORDERED_SEQUENCE)
-                    .putLong(header.acknowledged() - SessionCommand.FIRST_ORDERED_SEQUENCE);
-        } else if (header.kind() == SessionFormat.Kind.KEEP_ALIVE) {
-            copy.putLong(NUMBERS_OFFSET, header.acknowledged() - SessionCommand.FIRST_ORDERED_SEQUENCE);
-        }
-        return copy.array();
     }
 }

@@ -148,12 +148,12 @@ final class TransactionRun {
                 .filter(any -> random.chance(0.4))
                 .forEach(each -> restart(each, each.folder, true));
         members.forEach(each -> retry("the time", () -> each.replica.node().groupTime()));
-        // Sessions keep the order after the leader has learned the releases of all members.
-        threads.runUntil(() -> false, SECOND);
         retry("the services", () -> anyMember().replica.execute(new BankServices.Open()));
-        Stream.of(false, true)
-                .filter(any -> random.chance(0.6))
-                .forEach(isOld -> clients.add(new BankClient(this, isOld)));
+        for (int i = 0; i < 2; i++) {
+            if (random.chance(0.6)) {
+                clients.add(new BankClient(this));
+            }
+        }
     }
 
     BankProcess anyMember() {

@@ -45,7 +45,7 @@ final class TransactionSimulationTest {
                     .contains("listener fails", "listener blocks", "repeated event", "dropped event", "query hangs")
                     .contains("event of an unknown class", "fast clock", "slow clock")
                     .contains("outcome lost in CRASH", "outcome lost in PARTITION", "outcome lost in TRANSFER")
-                    .contains("remote client", "client of 0.7.0", "caller survives two JVMs", "rejected: duplicate")
+                    .contains("remote client", "caller survives two JVMs", "rejected: duplicate")
                     .contains("repeated key", "expired key", "rejected: key", "timer after an exception")
                     .contains("repetition", "missed period", "TICK throws", "VISIT throws", "job across a failover");
         }
