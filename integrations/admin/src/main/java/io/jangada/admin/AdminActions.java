@@ -61,7 +61,7 @@ record AdminActions(
     private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final Set<Action> ONLY_READS =
-            Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE, Action.CHECK_RESTORE, Action.CHECK_ROLLBACK);
+            Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE, Action.CHECK_ROLLBACK);
     private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
     private static final String DONE = "done";
 
@@ -146,7 +146,7 @@ record AdminActions(
             case DRAIN -> drain();
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
-            case CHECK_RESTORE, CHECK_ROLLBACK -> checkRestore(node(group), 0);
+            case CHECK_ROLLBACK -> checkRestore(node(group), 0);
             case RESTORE -> restore(request, connection);
             case DOWNLOAD -> environment.await(node(group).openBackup());
             case RESCUE -> rescue(node(group));

@@ -57,8 +57,6 @@ final class AdminWire {
         DOWNLOAD,
         RESCUE,
         // The check comes first, so that no upload hides a rejection.
-        CHECK_RESTORE,
-        // Release 0.7.0 saves nothing before a rollback, and rejects this name of the same check.
         CHECK_ROLLBACK,
         RESTORE,
         CHECK_CREATE,

@@ -74,7 +74,7 @@ final class ClientConnection extends Connection {
         this.endpoint = endpoint;
         this.hello = client.forHosts()
                 ? new FrameBody.Hello(FrameType.HOST_VERSION, FrameType.HOST_VERSION, client.group())
-                : new FrameBody.Hello(FrameType.GROUP_VERSION, FrameType.IDENTITY_VERSION, client.group());
+                : new FrameBody.Hello(FrameType.LOWEST_OFFER, FrameType.GROUP_VERSION, client.group());
     }
 
     @Override

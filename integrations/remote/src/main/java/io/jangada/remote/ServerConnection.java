@@ -79,7 +79,7 @@ final class ServerConnection extends Connection {
             case HELLO -> version == 0;
             case PING -> version != 0;
             case SELECT, WATCH -> version == FrameType.HOST_VERSION;
-            case COMMAND -> version == FrameType.GROUP_VERSION || version == FrameType.IDENTITY_VERSION;
+            case COMMAND -> version == FrameType.GROUP_VERSION;
             case GROUP_COMMAND -> version == FrameType.HOST_VERSION && selected != null;
             case QUERY -> selected != null;
             case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> false;
@@ -154,14 +154,10 @@ final class ServerConnection extends Connection {
                     + (server.forHost ? "" : "A RemoteHosts needs a server from RemoteServer.forHost. ")
                     + "Update the older program");
         } else if (named != null && offers(hello, FrameType.GROUP_VERSION)) {
-            greetForGroup(
-                    named,
-                    offers(hello, FrameType.IDENTITY_VERSION) ? FrameType.IDENTITY_VERSION : FrameType.GROUP_VERSION);
+            greetForGroup(named);
         } else if (!hello.group().equals(server.group)) {
             refuse("the server belongs to the group \"" + server.group
                     + "\", and the client names another one. Correct its addresses or its group");
-        } else if (hello.highestVersion() < FrameType.HOST_VERSION) {
-            refuse(RemoteArguments.namesNoGroup(server.group));
         } else {
             welcome(highest, NodeId.NONE);
         }
@@ -171,13 +167,13 @@ final class ServerConnection extends Connection {
         return hello.lowestVersion() <= version && version <= hello.highestVersion();
     }
 
-    private void greetForGroup(GroupId group, int chosenVersion) {
+    private void greetForGroup(GroupId group) {
         GroupService service = server.services.find(group);
         if (service == null) {
             refuse("the server runs no node of the group. Start the node, or use the other members");
         } else {
             selected = group;
-            welcome(chosenVersion, service.self);
+            welcome(FrameType.GROUP_VERSION, service.self);
             updateView(group);
         }
     }
@@ -269,12 +265,7 @@ final class ServerConnection extends Connection {
             return false;
         }
         watches = true;
-        FrameBody frame = switch (version) {
-            case FrameType.HOST_VERSION -> new FrameBody.GroupView(group, service.self, view);
-            case FrameType.IDENTITY_VERSION -> view;
-            default -> new FrameBody.View(view.term(), view.leader(), view.addresses());
-        };
-        send(0, frame);
+        send(0, version == FrameType.HOST_VERSION ? new FrameBody.GroupView(group, service.self, view) : view);
         return true;
     }
 

@@ -30,10 +30,10 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
     }
 
     RawClient greet() throws IOException {
-        assertThat(ask(new FrameBody.Hello(1, 1, "default")))
+        assertThat(ask(new FrameBody.Hello(1, 4, "default")))
                 .isInstanceOfSatisfying(
                         FrameBody.Welcome.class,
-                        welcome -> assertThat(welcome.version()).isOne());
+                        welcome -> assertThat(welcome.version()).isEqualTo(4));
         return this;
     }
 

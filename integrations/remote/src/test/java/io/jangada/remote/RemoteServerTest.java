@@ -62,7 +62,7 @@ class RemoteServerTest {
     @Test
     void aClientWithoutACommonVersionIsRefused() throws Exception {
         RawClient client = raw(serve(LIMITS));
-        assertThat(client.ask(new FrameBody.Hello(2, 3, "default"))).asString().contains("version 1", "2 to 3");
+        assertThat(client.ask(new FrameBody.Hello(1, 1, "default"))).asString().contains("version 4", "1 to 1");
         assertThat(client.next()).isNull();
     }
 

@@ -10,10 +10,8 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.transport.TransportConfig;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
@@ -56,7 +54,7 @@ final class CuttableNetwork implements TransportFactory {
 
     private record Endpoint(TransportConfig config, MessageReceiver receiver) {
         void meet(Endpoint peer) {
-            receiver.peerConnected(peer.config.self(), peer.config.incarnation(), Set.of(PeerFeature.values()));
+            receiver.peerConnected(peer.config.self(), peer.config.incarnation());
         }
     }
 

@@ -209,7 +209,7 @@ class ComparisonsTest {
                 .allMatch(each -> each.health() == Health.RUNNING && each.waitingFor() == null);
     }
 
-    /** A member without a digest of its table stands for release 0.7.0. */
+    /** The digest of a table is a notice of its own, which can be lost. */
     @Test
     void sessionTablesAreComparedOnceAllMembersSendTheirs() {
         start(3, 0);

@@ -88,23 +88,18 @@ class OutgoingConnectionTest {
         return peer;
     }
 
-    /** The texts are those of the releases 0.1.0, 0.2.0 and 0.5.0. */
+    /** The texts are those of the releases 0.1.0, 0.2.0 and 0.7.0. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "groups witnesses 1=7",
-                "groups witnesses restores batches replicas applied histories digests extensible"
-            })
+    @ValueSource(strings = {"", "groups witnesses 1=7", WORDS_OF_0_7_0})
     void aPeerBeforeTheLastReleaseIsRefusedInBothDirectionsUntilItsUpgrade(String words) throws Exception {
-        String advice = "Upgrade to 0.7.0 first, or stop all members";
+        String advice = "Upgrade to 0.8.0 first, or stop all members";
         byte[] greeting = RawPeer.greeting(0, Net.CLUSTER.value(), N2, N1);
         try (TcpTransport node = start();
                 RawPeer early = RawPeer.connect(node.localAddress()).send(greeting);
                 RawPeer old = accept()) {
             assertThat(early.reply().isAccepted()).isTrue();
             old.send(new GreetingAnswer(3, 0, 0, words).encode());
-            assertThat(log.await("cannot connect to node 2")).contains(advice, "members of 0.8.0 with 0.7.0");
+            assertThat(log.await("cannot connect to node 2")).contains(advice, "members of 0.9.0 with 0.8.0");
             early.send(PeerFrames.encode(GroupId.FIRST, new HeartbeatRequest(N2, N1, 1, 1, 0)));
             assertThat(early.awaitEnd()).isZero();
             try (RawPeer late = RawPeer.connect(node.localAddress()).send(greeting)) {
@@ -113,7 +108,7 @@ class OutgoingConnectionTest {
             assertThat(receiver.waiting()).isZero();
 
             try (RawPeer upgraded = accept()) {
-                upgraded.send(new GreetingAnswer(3, 0, 0, WORDS_OF_0_7_0).encode());
+                upgraded.send(new GreetingAnswer(3, 0, 0, WORDS_OF_0_7_0 + " release=8").encode());
                 assertThat(receiver.nextConnected()).isEqualTo(N2);
                 try (RawPeer again = RawPeer.connect(node.localAddress()).send(greeting)) {
                     assertThat(again.reply().isAccepted()).isTrue();

@@ -130,11 +130,7 @@ public final class GroupClient {
     private CompletableFuture<GroupAnswer> askTime(long deadlineNanos) {
         Duration rest = Duration.ofNanos(Math.max(POLL_NANOS, deadlineNanos - loop.nanoTime()));
         return calls.query(new GroupRequest.GetTime(), rest).thenCompose(answer -> {
-            if (answer.status() == GroupAnswer.Status.REJECTED) {
-                // A member of release 0.7.0 does not know the query.
-                return CompletableFuture.completedFuture(
-                        new GroupAnswer(GroupAnswer.Status.DONE, loop.epochMillis(), null, List.of()));
-            } else if (answer.status() != GroupAnswer.Status.WAITING || deadlineNanos - loop.nanoTime() <= 0) {
+            if (answer.status() != GroupAnswer.Status.WAITING || deadlineNanos - loop.nanoTime() <= 0) {
                 return CompletableFuture.completedFuture(answer);
             }
             CompletableFuture<Void> paused = new CompletableFuture<>();

@@ -4,7 +4,7 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol. A connection has version 1 or 4 if it is for one group, and version 3 if it is for
+ * The frames of the client protocol. A connection has version 4 if it is for one group, and version 3 if it is for
  * all groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
@@ -31,8 +31,8 @@ public enum FrameType {
     /** The server refuses the client: reason (text). */
     REFUSAL(6),
     /**
-     * Follows the welcome and each change: term (8), leader or 0 (8), count (1), addresses of servers (texts). Except
-     * in version 1, the identity of the group (8) follows if it has one.
+     * Follows the welcome and each change: term (8), leader or 0 (8), count (1), addresses of servers (texts). The
+     * identity of the group (8) follows if it has one.
      */
     VIEW(7),
     /** A reply: the result of a command or query. */
@@ -58,13 +58,13 @@ public enum FrameType {
     GROUP_SESSION(16);
 
     /** The version of a connection for one group. */
-    public static final int GROUP_VERSION = 1;
+    public static final int GROUP_VERSION = 4;
 
     /** The version of a connection for all groups of a host. */
     public static final int HOST_VERSION = 3;
 
-    /** The version of a connection for one group whose views have the identity of that group. */
-    public static final int IDENTITY_VERSION = 4;
+    /** A server of release 0.8.0 refuses a client for one group unless its offer includes this version. */
+    public static final int LOWEST_OFFER = 1;
 
     static final int MAGIC = 0x4a475243;
     static final int HEADER_BYTES = 13;

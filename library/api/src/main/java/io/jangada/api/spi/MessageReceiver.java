@@ -2,8 +2,6 @@ package io.jangada.api.spi;
 
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Receives the messages of one group from a {@link Transport}, on the threads of the transport. Never blocks. */
@@ -18,14 +16,6 @@ public interface MessageReceiver {
      * @param incarnation the incarnation that the peer has sent, or 0 if it has sent none
      */
     void peerConnected(NodeId peer, long incarnation);
-
-    /**
-     * As {@link #peerConnected(NodeId, long)}, for a transport that also runs with release 0.7.0, which needs all
-     * {@link PeerFeature#values()}. This release ignores them.
-     */
-    default void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-        peerConnected(peer, incarnation);
-    }
 
     /**
      * Called if a peer refuses connections because it belongs to an existing group with another cluster id, or has

@@ -29,9 +29,7 @@ public enum ChangeRefusal {
     WITNESS_IS_PERMANENT(
             17,
             "a member cannot become or cease to be a witness; replace it by a node with a new ID, or on a RaftHost by"
-                    + " a new replica"),
-    /** Only a leader of release 0.7.0 gives this reason. */
-    MEMBER_TOO_OLD(18, "a member has a version without witnesses or has not connected; upgrade, start or remove it");
+                    + " a new replica");
 
     private final int code;
     private final String advice;

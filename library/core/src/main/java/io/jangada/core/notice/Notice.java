@@ -39,7 +39,7 @@ public sealed interface Notice {
             new Id(-5, Commands.class, Commands::read),
             new Id(-6, Answers.class, Answers::read),
             new Id(-7, Transfer.class, in -> new Transfer(in.number(), new NodeId(in.number()))),
-            new Id(-8, Support.class, in -> new Support(in.number(), in.number() != 0)),
+            // The id -8 is retired.
             new Id(-9, Rows.class, Rows::read),
             new Id(-10, Commits.class, Commits::read),
             new Id(-11, ReleaseQuery.class, in -> new ReleaseQuery(in.number())),
@@ -125,17 +125,6 @@ public sealed interface Notice {
     }
 
     /**
-     * Asks whether the leader of this term reads {@link Commands}, or confirms it. Some transports report no features.
-     */
-    record Support(long term, boolean asks) implements Notice {
-
-        @Override
-        public byte[] bytes() {
-            return NoticeBytes.of(term, asks ? 1 : 0);
-        }
-    }
-
-    /**
      * A {@code HostHeartbeat} with only the rows that have changed.
      *
      * @param base the oldest version of the sender's table to which these rows can be applied
@@ -213,7 +202,7 @@ public sealed interface Notice {
         }
     }
 
-    /** Asks a member for its {@link Report}. Release 0.7.0 does not answer. */
+    /** Asks a member for its {@link Report}. */
     record ReportQuery(long round) implements Notice {
 
         @Override
@@ -257,7 +246,7 @@ public sealed interface Notice {
         }
     }
 
-    /** Asks a member for its {@link Release}. Release 0.7.0 does not answer. */
+    /** Asks a member for its {@link Release}. */
     record ReleaseQuery(long round) implements Notice {
 
         @Override

@@ -31,15 +31,12 @@ final class ForwardedBatches {
     /** Returns whether the message needs no further handling. */
     boolean receive(Message message) {
         Class<? extends Notice> type = Notices.typeIn(message);
-        if (type != Notice.Commands.class && type != Notice.Answers.class && type != Notice.Support.class) {
+        if (type != Notice.Commands.class && type != Notice.Answers.class) {
             return type != null; // A duty of the node decodes the other notices.
         }
         Notice content = Notices.decode(message);
         if (content instanceof Notice.Commands batch && filter.accepts(message, false)) {
             receive(message.from(), batch);
-        } else if (content instanceof Notice.Support question && question.asks() && filter.accepts(message, false)) {
-            context.out()
-                    .send(Notices.encode(context.self(), message.from(), new Notice.Support(question.term(), false)));
         } else if (content instanceof Notice.Answers answers
                 && answers.outcome() >= 0
                 && answers.outcome() < OUTCOMES

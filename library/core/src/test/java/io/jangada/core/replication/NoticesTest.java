@@ -42,7 +42,6 @@ class NoticesTest {
                 2);
         check(new Notice.Answers(7, 9, 3, ForwardOutcome.NO_SPACE.code(), 0), -6, "", 7, 9, 3, 4, 0);
         check(new Notice.Transfer(7, TO), -7, "", 7, 2);
-        check(new Notice.Support(7, true), -8, "", 7, 1);
         check(new Notice.ReleaseQuery(5), -11, "", 5);
         check(new Notice.Release(5, 8, 9), -12, "", 5, 8, 9);
         check(new Notice.TableDigest(5, 8), -13, "", 5, 8);

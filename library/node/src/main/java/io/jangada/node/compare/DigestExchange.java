@@ -159,7 +159,7 @@ final class DigestExchange {
                 : Divergence.judge(own.index(), turn.self(), turn.members(), comparable(), copies);
     }
 
-    /** Returns the digests, which include the session tables if each member has sent one. Release 0.7.0 sends none. */
+    /** Returns the digests, which include the session tables if each member has sent one. A notice can be lost. */
     private Map<NodeId, Long> comparable() {
         Map<NodeId, Long> all = new HashMap<>(digests);
         if (tables.keySet().containsAll(digests.keySet())) {

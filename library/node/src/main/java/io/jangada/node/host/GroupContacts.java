@@ -234,9 +234,6 @@ final class GroupContacts implements Predicate<NodeId> {
     boolean accepts(NodeId sender) {
         Membership current = membership;
         PeerHost host = heartbeats.peer(sender);
-        if (host != null && host.isTooOld()) {
-            return false;
-        }
         GroupRow other = host == null ? null : host.row(group);
         boolean member = current.identity() == 0 || current.isMember(sender);
         if (other == null || other.identity() == 0) {

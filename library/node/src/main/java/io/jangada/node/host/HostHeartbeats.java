@@ -7,7 +7,6 @@ import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
-import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
@@ -91,7 +90,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         this.groups = groups;
         this.lastMembers = lastMembers;
         this.table = new RowTable(self);
-        // The negative version distinguishes a host from one of release 0.6.0, which greets as 0.7.0 does.
+        // Release 0.8.0 ignores a host whose version is positive.
         this.history = new RowHistory(Long.MIN_VALUE / 4 * 3 + (seed >>> 2));
         this.commits = new CommitNotices(this, transport);
         this.nextNanos = clock.nanoTime();
@@ -306,11 +305,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     @Override
     public void receive(Message message) {
         if (ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat) {
-            PeerHost peer = add(message.from());
-            if (!peer.isTooOld() && heartbeat.version() > 0) {
-                LOG.error(ReleaseNumber.tooOld("host " + message.from()));
-            }
-            peer.received(heartbeat, clock.nanoTime());
+            add(message.from()).received(heartbeat, clock.nanoTime());
             return;
         }
         Notice notice = Notices.decode(message);

@@ -16,7 +16,6 @@ record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders) {
 
     void addTo(Map<Long, GroupRow> table) {
         NodeId count = otherLeaders == 0 ? NodeId.NONE : NodeId.of(otherLeaders);
-        // Without the flag, release 0.7.0 would send the rows of all its groups.
         table.put(HostHeartbeats.GROUP.value(), new GroupRow(lagNanos, true, policy.code(), count));
     }
 

@@ -32,7 +32,6 @@ final class PeerHost {
 
     private volatile HostRow hostRow = HostRow.ABSENT;
     private volatile int leaders;
-    private volatile boolean tooOld;
 
     private volatile long heardAtNanos;
     private volatile long version;
@@ -94,11 +93,6 @@ final class PeerHost {
         return table.withoutLeader();
     }
 
-    /** Returns whether the latest heartbeat came from a release before 0.7.0. All groups then ignore the host. */
-    boolean isTooOld() {
-        return tooOld;
-    }
-
     /** Returns the version of this host's table that the other host has. */
     synchronized long acknowledged() {
         return acknowledged;
@@ -114,10 +108,6 @@ final class PeerHost {
     }
 
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
-        tooOld = heartbeat.version() > 0;
-        if (tooOld) {
-            return;
-        }
         answers = true;
         arrivals.heartbeatArrived(nowNanos);
         acknowledged = heartbeat.acknowledged();

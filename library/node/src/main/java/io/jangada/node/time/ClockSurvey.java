@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ClockSurvey implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(ClockSurvey.class);
 
-    /** The id of a notice that has the agreed time. No query has it, so release 0.7.0 ignores the notice. */
+    /** The id of a notice that has the agreed time. No query has it. */
     private static final long AGREED = 0;
 
     /** The round trip limits the precision of an answer, so a slower one is ignored. */

@@ -65,16 +65,6 @@ class GroupContactsTest {
     }
 
     @Test
-    void aHostBeforeTheLastReleaseIsIgnoredUntilItsUpgrade() {
-        publish(0, 1, 1);
-        heartbeats.receive(new HostHeartbeat(LEADER, SELF, 5, 0, Map.of()));
-        assertThat(contacts.accepts(LEADER)).isFalse();
-
-        hear(LEADER, 3, 0);
-        assertThat(contacts.accepts(LEADER)).isTrue();
-    }
-
-    @Test
     void anIdentityStaysCommittedDuringAMembershipChange() {
         publish(7, 2, 2);
 

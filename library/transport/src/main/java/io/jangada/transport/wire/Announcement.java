@@ -3,7 +3,6 @@ package io.jangada.transport.wire;
 import io.jangada.api.GroupId;
 import io.jangada.core.membership.ReleaseNumber;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,16 +10,12 @@ import java.util.regex.Pattern;
 /**
  * The release and the groups of a node, which it announces in the text of its {@link GreetingAnswer}.
  *
- * @param release the {@link ReleaseNumber}; 0 for a node that lacks a word of release 0.7.0
+ * @param release the {@link ReleaseNumber}; 0 for a node that announces none
  * @param identities the committed identity of each group that has one
  */
 public record Announcement(int release, Map<GroupId, Long> identities) {
     /** The announcement of a node that has not answered. */
     public static final Announcement NONE = new Announcement(0, Map.of());
-
-    /** Release 0.7.0 announces these words instead of a number, and uses a format only if its peer has the word. */
-    private static final String WORDS =
-            "groups witnesses restores batches replicas applied histories digests ordered extensible";
 
     private static final Pattern RELEASE = Pattern.compile("\\brelease=([0-9]{1,9})");
     private static final Pattern GROUP = Pattern.compile(" ([0-9a-f]{1,16})=([0-9a-f]{1,16})");
@@ -35,7 +30,7 @@ public record Announcement(int release, Map<GroupId, Long> identities) {
 
     /** Returns the text with as many groups as fit into an answer. */
     String toText() {
-        StringBuilder text = new StringBuilder(WORDS + " release=" + release);
+        StringBuilder text = new StringBuilder("release=" + release);
         identities.entrySet().stream()
                 .map(group -> " " + Long.toHexString(group.getKey().value()) + "=" + Long.toHexString(group.getValue()))
                 .sorted()
@@ -54,10 +49,6 @@ public record Announcement(int release, Map<GroupId, Long> identities) {
                     Long.parseUnsignedLong(groups.group(2), 16));
         }
         Matcher number = RELEASE.matcher(text);
-        if (number.find()) {
-            return new Announcement(Integer.parseInt(number.group(1)), identities);
-        }
-        boolean hasAllWords = List.of(text.split(" ")).containsAll(List.of(WORDS.split(" ")));
-        return new Announcement(hasAllWords ? ReleaseNumber.LAST : 0, identities);
+        return new Announcement(number.find() ? Integer.parseInt(number.group(1)) : 0, identities);
     }
 }

@@ -15,24 +15,20 @@ class AnnouncementTest {
     private static final String IDENTITIES = " 1=7f 1a=ffffffffffffffff";
 
     @Test
-    void thisReleaseAnnouncesItsNumberAfterTheWordsThatTheLastOneNeeds() {
-        String text = WORDS + " release=8" + IDENTITIES;
+    void thisReleaseAnnouncesItsNumber() {
+        String text = "release=9" + IDENTITIES;
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
-        assertThat(Announcement.ofText(text)).isEqualTo(new Announcement(8, GROUPS));
+        assertThat(Announcement.ofText(text)).isEqualTo(new Announcement(9, GROUPS));
     }
 
     @Test
-    void theLastReleaseIsRecognizedOnlyByAllItsWords() {
-        assertThat(Announcement.ofText(WORDS + IDENTITIES)).isEqualTo(new Announcement(7, GROUPS));
-        for (String word : WORDS.split(" ")) {
-            assertThat(Announcement.ofText(WORDS.replace(word, "") + IDENTITIES).release())
-                    .as("without " + word)
-                    .isZero();
-        }
+    void onlyTheNumberCounts() {
+        assertThat(Announcement.ofText(WORDS + " release=8" + IDENTITIES)).isEqualTo(new Announcement(8, GROUPS));
+        assertThat(Announcement.ofText(WORDS + IDENTITIES).release()).isZero();
     }
 
     @Test
-    void aLaterReleaseNeedsNoWordsAndCanAddOthers() {
-        assertThat(Announcement.ofText("release=9 later" + IDENTITIES)).isEqualTo(new Announcement(9, GROUPS));
+    void aLaterReleaseCanAddWords() {
+        assertThat(Announcement.ofText("release=10 later" + IDENTITIES)).isEqualTo(new Announcement(10, GROUPS));
     }
 }

@@ -28,7 +28,6 @@ public final class MembershipErrors {
                     NO_QUORUM,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
-                    MEMBER_TOO_OLD,
                     TOO_MANY_WITNESSES,
                     WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> explained(reason);
@@ -57,7 +56,6 @@ public final class MembershipErrors {
                     NO_VOTER_LEFT,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
-                    MEMBER_TOO_OLD,
                     TOO_MANY_WITNESSES,
                     WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> false;

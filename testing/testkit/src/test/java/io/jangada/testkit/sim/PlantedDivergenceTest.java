@@ -57,7 +57,7 @@ class PlantedDivergenceTest {
         List<StateComparison> alarms = new ArrayList<>();
         SimReport report = Simulation.run(seed, machine -> {
             NodeId self = machine.config().self();
-            // In some seeds, a right member sends no digest of its table, as release 0.7.0 does.
+            // In some seeds, the digest of the table of a right member is lost.
             boolean hasTable = inSessions && (self.equals(planted) || seed % 5 != 0 || self.value() != 1);
             SimProcess process =
                     LocalNodeProcess.start(machine.withStateMachine(withDice(machine, self.equals(planted), hasTable)));

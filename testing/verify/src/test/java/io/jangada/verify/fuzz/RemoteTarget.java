@@ -92,7 +92,7 @@ final class RemoteTarget implements FuzzTarget {
     public List<byte[]> startInputs() throws IOException {
         Payload text = new Payload("abc".getBytes(UTF_8));
         byte[] requests = connection(
-                new FrameBody.Hello(1, 1, "group"),
+                new FrameBody.Hello(1, 4, "group"),
                 new FrameBody.Ping(),
                 command(SessionCommand.open(1)),
                 command(SessionCommand.of(1, 1, 0, 2, text.bytes())),
