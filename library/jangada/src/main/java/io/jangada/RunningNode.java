@@ -142,19 +142,8 @@ final class RunningNode<R> extends ForwardingNode<R>
     }
 
     @Override
-    public InputStream exportSnapshot(SnapshotMeta snapshot) {
-        requireNonNull(snapshot, "snapshot");
-        return backups.await(openBackup());
-    }
-
-    @Override
     public Path rollBack(InputStream backup, Duration timeout) throws IOException {
         return new Rollback(backups, requireNonNull(backup, "backup")).run(timeout);
-    }
-
-    @Override
-    public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        rollBack(requireNonNull(exported, "exported"), timeout);
     }
 
     /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */

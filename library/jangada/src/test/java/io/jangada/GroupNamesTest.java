@@ -235,10 +235,10 @@ class GroupNamesTest {
                     .hasMessageStartingWith(PREFIX);
             RaftNode<String> node = start(host, new Lines());
             node.readBarrier().join();
-            assertThatThrownBy(() -> node.restoreSnapshot(new ByteArrayInputStream(new byte[100]), MINUTE))
+            assertThatThrownBy(() -> node.rollBack(new ByteArrayInputStream(new byte[100]), MINUTE))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith(PREFIX);
-            InputStream outdated = node.exportSnapshot(node.takeSnapshot().join());
+            InputStream outdated = node.openBackup().join();
             for (int newer = 0; newer < 3; newer++) {
                 node.propose(new byte[1]).join();
                 node.takeSnapshot().join();

@@ -12,7 +12,6 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.rig.RealRig;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
@@ -137,9 +136,8 @@ class InterruptsTest {
     void aSnapshotIsExportedIntoANewFolder(Interrupt interrupt) throws IOException {
         RaftNode<String> node = node(new Lines(), "old");
         assertThat(node.propose(LINE).join()).isEqualTo("1");
-        SnapshotMeta snapshot = node.takeSnapshot().join();
-        byte[] exported = interrupt.call(() -> export(node, snapshot));
-        assertThat(export(node, snapshot)).isEqualTo(exported);
+        byte[] exported = interrupt.call(() -> export(node));
+        assertThat(export(node)).isEqualTo(exported);
 
         NodeFolder copy = NodeFolder.at(rig.path("new"));
         interrupt.call(() -> {
@@ -153,8 +151,8 @@ class InterruptsTest {
         assertThat(node(new Lines(), "new").propose(LINE).join()).isEqualTo("2");
     }
 
-    private static byte[] export(RaftNode<?> node, SnapshotMeta snapshot) throws IOException {
-        try (InputStream in = node.exportSnapshot(snapshot)) {
+    private static byte[] export(RaftNode<?> node) throws IOException {
+        try (InputStream in = node.openBackup().join()) {
             return in.readAllBytes();
         }
     }

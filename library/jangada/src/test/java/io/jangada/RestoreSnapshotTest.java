@@ -104,7 +104,7 @@ class RestoreSnapshotTest {
     }
 
     private byte[] export() throws IOException {
-        try (InputStream exported = node.exportSnapshot(node.takeSnapshot().join())) {
+        try (InputStream exported = node.openBackup().join()) {
             return exported.readAllBytes();
         }
     }
@@ -142,7 +142,7 @@ class RestoreSnapshotTest {
         byte[] backup = export();
         assertThat(add(5)).isEqualTo(5);
 
-        node.restoreSnapshot(new ByteArrayInputStream(backup), MINUTE);
+        node.rollBack(new ByteArrayInputStream(backup), MINUTE);
 
         assertThat(node.read(state::summary).join()).isEqualTo(before);
     }
@@ -157,7 +157,7 @@ class RestoreSnapshotTest {
             byte[] damaged = backup.clone();
             damaged[at] ^= 1;
             for (byte[] bad : List.of(damaged, Arrays.copyOf(backup, at))) {
-                assertThatThrownBy(() -> node.restoreSnapshot(new ByteArrayInputStream(bad), MINUTE))
+                assertThatThrownBy(() -> node.rollBack(new ByteArrayInputStream(bad), MINUTE))
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("Cannot read the snapshot");
             }
@@ -168,7 +168,7 @@ class RestoreSnapshotTest {
 
     @Test
     void theCallEndsByItsDeadlineAlthoughTheStreamBlocks() {
-        assertThatThrownBy(() -> node.restoreSnapshot(blocking(() -> {}), Duration.ofMillis(100)))
+        assertThatThrownBy(() -> node.rollBack(blocking(() -> {}), Duration.ofMillis(100)))
                 .isInstanceOf(SnapshotFailedException.class)
                 .hasMessageContaining("the time ran out");
 
@@ -179,7 +179,7 @@ class RestoreSnapshotTest {
     void anInterruptEndsOnlyTheCall() {
         InputStream interrupting = blocking(Thread.currentThread()::interrupt);
 
-        assertThatThrownBy(() -> node.restoreSnapshot(interrupting, MINUTE)).isInstanceOf(InterruptedIOException.class);
+        assertThatThrownBy(() -> node.rollBack(interrupting, MINUTE)).isInstanceOf(InterruptedIOException.class);
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(add(5)).isEqualTo(5);

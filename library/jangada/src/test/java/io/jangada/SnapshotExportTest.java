@@ -12,7 +12,6 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.rig.RealRig;
 import io.jangada.rig.StableLeader;
 import io.jangada.storage.ForcedMembership;
@@ -71,8 +70,7 @@ class SnapshotExportTest {
         RaftNode<String> node = nodes.get(0);
         assertThat(get(node.propose(bytes("first")))).isEqualTo("1");
         assertThat(get(node.propose(bytes("second")))).isEqualTo("2");
-        SnapshotMeta taken = get(node.takeSnapshot());
-        try (InputStream snapshot = node.exportSnapshot(taken)) {
+        try (InputStream snapshot = get(node.openBackup())) {
             return snapshot.readAllBytes();
         }
     }
@@ -141,9 +139,9 @@ class SnapshotExportTest {
         RaftNode<String> leader = leader();
         RaftNode<String> follower =
                 nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
-        assertThatThrownBy(() -> follower.restoreSnapshot(new ByteArrayInputStream(snapshot), MINUTE))
+        assertThatThrownBy(() -> follower.rollBack(new ByteArrayInputStream(snapshot), MINUTE))
                 .isInstanceOf(NotLeaderException.class);
-        leader.restoreSnapshot(new ByteArrayInputStream(snapshot), MINUTE);
+        leader.rollBack(new ByteArrayInputStream(snapshot), MINUTE);
         requireOnAllNodes("first", "second");
         assertThat(leader.status().raft().currentMembership().voters()).hasSize(3);
         assertThat(get(follower.propose(bytes("next")))).isEqualTo("3");
@@ -156,7 +154,7 @@ class SnapshotExportTest {
         byte[] snapshot = exported();
         snapshot[snapshot.length - 1] ^= 1;
         RaftNode<String> leader = leader();
-        assertThatThrownBy(() -> leader.restoreSnapshot(new ByteArrayInputStream(snapshot), MINUTE))
+        assertThatThrownBy(() -> leader.rollBack(new ByteArrayInputStream(snapshot), MINUTE))
                 .isInstanceOf(IOException.class);
         assertThat(leader.status().raft().currentMembership().voters()).hasSize(3);
         assertThat(get(leader.propose(bytes("third")))).isEqualTo("3");

@@ -58,7 +58,7 @@ class SnapshotMistakesTest {
         node = nodes.restart(new Text().inFolders());
         assertThat(node.propose(bytes("b")).join()).isEqualTo("ab");
         try (InputStream in = Files.newInputStream(backup)) {
-            node.restoreSnapshot(in, Duration.ofMinutes(1));
+            node.rollBack(in, Duration.ofMinutes(1));
         }
         assertThat(node.propose(bytes("c")).join()).isEqualTo("ac");
         nodes.stopAll();

@@ -180,7 +180,7 @@ final class RealGroupTest {
 
     private static void rollBack(Coordination member, Path backup) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
-            member.node().orElseThrow().restoreSnapshot(in, Duration.ofMinutes(1));
+            member.node().orElseThrow().rollBack(in, Duration.ofMinutes(1));
         }
     }
 

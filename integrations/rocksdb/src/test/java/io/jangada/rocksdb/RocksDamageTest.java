@@ -135,7 +135,7 @@ final class RocksDamageTest {
         for (int i = 0; i < 10; i++) {
             node.propose(value(), MINUTE).join();
         }
-        try (InputStream backup = node.exportSnapshot(node.takeSnapshot().join())) {
+        try (InputStream backup = node.openBackup().join()) {
             Files.copy(backup, rig.path("backup"));
         }
         flip(find(rig.path("state-1"), ".sst"), 20_000);

@@ -151,16 +151,6 @@ public abstract class ForwardingNode<R extends @Nullable Object> implements Raft
     }
 
     @Override
-    public InputStream exportSnapshot(SnapshotMeta snapshot) {
-        return node.exportSnapshot(snapshot);
-    }
-
-    @Override
-    public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        node.restoreSnapshot(exported, timeout);
-    }
-
-    @Override
     public CompletableFuture<StateComparison> compareStates(Duration timeout) {
         return node.compareStates(timeout);
     }

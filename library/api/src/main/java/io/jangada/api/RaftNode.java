@@ -292,16 +292,6 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
     }
 
     /**
-     * Waits for {@link #openBackup}, and returns its stream or throws its exception.
-     *
-     * @param snapshot the result of {@link #takeSnapshot}. If the group has advanced, the stream has a newer state
-     * @throws UnsupportedOperationException if this class of nodes does not implement the method
-     */
-    default InputStream exportSnapshot(SnapshotMeta snapshot) {
-        throw new UnsupportedOperationException(getClass() + " cannot export snapshots");
-    }
-
-    /**
      * Replaces the state of the whole group by one of its own backups. Call this on the leader. Blocks until a majority
      * has the backup and this node has applied it. The other members follow, as with a command.
      *
@@ -332,11 +322,6 @@ public interface RaftNode<R extends @Nullable Object> extends AutoCloseable {
      */
     default Path rollBack(InputStream backup, Duration timeout) throws IOException {
         throw new UnsupportedOperationException(getClass() + " cannot restore snapshots");
-    }
-
-    /** Calls {@link #rollBack}. The log names the file with the previous state. */
-    default void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        rollBack(exported, timeout);
     }
 
     /**

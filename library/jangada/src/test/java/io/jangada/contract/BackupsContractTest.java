@@ -148,12 +148,12 @@ final class BackupsContractTest {
     }
 
     @Test
-    void theExportOfAnEarlierSnapshotHasEveryAcknowledgedCommand(@TempDir Path folder) throws Exception {
+    void aBackupAfterAnEarlierSnapshotHasEveryAcknowledgedCommand(@TempDir Path folder) throws Exception {
         Trio<String> group = nodes.trio();
         propose(group.follower(), "a");
-        SnapshotMeta earlier = group.follower().takeSnapshot().get();
+        group.follower().takeSnapshot().get();
         propose(group.leader(), "b");
-        try (InputStream exported = group.follower().exportSnapshot(earlier)) {
+        try (InputStream exported = group.follower().openBackup().get()) {
             Files.copy(exported, folder.resolve("backup"));
         }
         assertThat(stateIn(folder.resolve("backup"))).isEqualTo("a b");
@@ -167,9 +167,8 @@ final class BackupsContractTest {
         group.third().close();
         group.leader().close();
         setRequestTimeout(survivor, Duration.ofMillis(100));
-        SnapshotMeta taken = survivor.takeSnapshot().get();
         Path file = folder.resolve("backup");
-        assertThatThrownBy(() -> survivor.exportSnapshot(taken)).isInstanceOf(RaftException.class);
+        assertThatThrownBy(() -> survivor.openBackup().join()).hasCauseInstanceOf(RaftException.class);
         assertThatThrownBy(() -> survivor.backup(file)).isInstanceOf(RaftException.class);
         assertThat(folder).isEmptyDirectory();
         survivor.rescueState(file);
@@ -223,7 +222,7 @@ final class BackupsContractTest {
         byte[] written = Files.readAllBytes(write("other", folder.resolve("other")));
         propose(first, "b");
         for (byte[] foreign : List.of(backUp(second), backUp(elsewhere), written)) {
-            assertThatThrownBy(() -> first.restoreSnapshot(new ByteArrayInputStream(foreign), MINUTE))
+            assertThatThrownBy(() -> first.rollBack(new ByteArrayInputStream(foreign), MINUTE))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("another group");
         }

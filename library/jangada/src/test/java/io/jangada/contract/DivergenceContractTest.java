@@ -19,7 +19,6 @@ import io.jangada.contract.ContractNodes.Trio;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -114,8 +113,7 @@ final class DivergenceContractTest {
             until(() -> node.status().isSuspect(idOf(node)));
             assertThat(propose(node, "a")).startsWith("only" + idOf(node));
             assertThat(node.status().ready()).isTrue();
-            SnapshotMeta taken = node.takeSnapshot().get();
-            assertThatThrownBy(() -> node.exportSnapshot(taken)).isInstanceOf(SnapshotFailedException.class);
+            assertThatThrownBy(() -> node.openBackup().join()).hasCauseInstanceOf(SnapshotFailedException.class);
         }
     }
 

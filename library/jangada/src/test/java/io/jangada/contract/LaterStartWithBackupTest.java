@@ -97,7 +97,7 @@ class LaterStartWithBackupTest {
         try (RaftNode<String> node = builder(listed).start()) {
             String orders = node.propose(new byte[1]).join();
             if (snapshot) {
-                try (InputStream in = node.exportSnapshot(node.takeSnapshot().join())) {
+                try (InputStream in = node.openBackup().join()) {
                     Files.copy(in, rig.path("own"));
                 }
             }

@@ -304,7 +304,7 @@ class RisingPositionsTest {
 
     private static void restore(RaftNode<?> leader, Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            leader.restoreSnapshot(in, MINUTE);
+            leader.rollBack(in, MINUTE);
         }
     }
 

@@ -88,15 +88,12 @@ final class SteppedProgram {
         SizedState state = new SizedState();
         try (RaftNode<Integer> node = onlyMember(state, folder.resolve("first")).start()) {
             resize(node, bytes);
-            // A baseline of 0.7.0 has neither backup nor rollBack. In later releases, restoreSnapshot calls rollBack.
-            try (InputStream content = node.exportSnapshot(node.takeSnapshot().join())) {
-                Files.copy(content, backup);
-            }
+            node.backup(backup);
             endStep("saved");
             resize(node, 1);
             endStep("changed");
             try (InputStream content = Files.newInputStream(backup)) {
-                node.restoreSnapshot(content, Duration.ofMinutes(5));
+                node.rollBack(content, Duration.ofMinutes(5));
             }
             Answers.requireEqual("the restored size", node.read(state::size).join(), bytes);
             endStep("rolled back");

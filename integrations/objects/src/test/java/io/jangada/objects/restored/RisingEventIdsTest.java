@@ -49,13 +49,13 @@ class RisingEventIdsTest {
         try (Replicated<Shop> shop = start(folder.resolve("old"), node -> {})) {
             place(shop);
             RaftNode<?> node = shop.node();
-            try (InputStream in = node.exportSnapshot(node.takeSnapshot().join())) {
+            try (InputStream in = node.openBackup().join()) {
                 Files.copy(in, backup);
             }
             place(shop);
             place(shop);
             try (InputStream in = Files.newInputStream(backup)) {
-                node.restoreSnapshot(in, Duration.ofMinutes(1));
+                node.rollBack(in, Duration.ofMinutes(1));
             }
             assertThat(place(shop)).isEqualTo(2);
         }

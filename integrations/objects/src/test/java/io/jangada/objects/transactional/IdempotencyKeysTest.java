@@ -192,8 +192,7 @@ final class IdempotencyKeysTest {
     }
 
     private static String snapshotOf(Replicated<?> member) {
-        try (InputStream in =
-                member.node().exportSnapshot(member.node().takeSnapshot().join())) {
+        try (InputStream in = member.node().openBackup().join()) {
             return new String(in.readAllBytes(), ISO_8859_1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -380,8 +380,7 @@ final class TransactionTest {
                 .forEach(name -> bank.execute(new Deposit(name, 2)).join());
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         byte[] backup;
-        try (InputStream in =
-                bank.node().exportSnapshot(bank.node().takeSnapshot().join())) {
+        try (InputStream in = bank.node().openBackup().join()) {
             backup = in.readAllBytes();
         }
 
@@ -390,7 +389,7 @@ final class TransactionTest {
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "cy", 1L)::equals));
         until(() -> counts.equals(Map.of(1, 4L, 2, 4L, 3, 4L)));
 
-        three.member(three.leader()).node().restoreSnapshot(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
+        three.member(three.leader()).node().rollBack(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         assertThat(three.<Bank>member(1).execute(new Deposit("bo", 1)).join()).isEqualTo(3);
         three.start(2, mirrored(mirrors, counts));

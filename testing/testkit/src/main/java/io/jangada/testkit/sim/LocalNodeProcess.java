@@ -10,9 +10,7 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
-import io.jangada.storage.PortableSnapshot;
 import io.jangada.testkit.sim.world.Plans;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -37,11 +35,6 @@ public final class LocalNodeProcess implements SimProcess {
             @Override
             public Optional<SnapshotMeta> newestSnapshot() {
                 return snapshots.newest();
-            }
-
-            @Override
-            public InputStream exportSnapshot(SnapshotMeta snapshot) {
-                return PortableSnapshot.export(snapshots, snapshot);
             }
         };
         List<Worker> all = node.workers();

@@ -41,7 +41,7 @@ public interface SimProcess {
     RaftNode<Long> node();
 
     /**
-     * Starts {@link RaftNode#restoreSnapshot} without blocking. The result is the index at which the state is replaced.
+     * Starts {@link RaftNode#rollBack} without blocking. The result is the index at which the state is replaced.
      *
      * @param reader runs the calls of the backup
      * @throws UnsupportedOperationException if the node cannot restore backups

@@ -8,7 +8,6 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,9 +130,9 @@ public final class SequenceProgram {
         for (int group = 0; group < nodes.size(); group++) {
             RaftNode<Long> node = nodes.get(group);
             repeat(node::readBarrier);
-            SnapshotMeta taken = repeat(node::takeSnapshot);
+            repeat(node::takeSnapshot);
             if (export) {
-                try (InputStream snapshot = node.exportSnapshot(taken)) {
+                try (InputStream snapshot = repeat(node::openBackup)) {
                     Files.copy(
                             snapshot,
                             Files.createDirectories(Path.of("restored")).resolve("backup-" + group));

@@ -115,7 +115,7 @@ record Fixture(String name, Path folder, String release) {
     }
 
     static void export(RaftNode<?> node, Path file) throws IOException {
-        try (InputStream snapshot = node.exportSnapshot(node.takeSnapshot().join())) {
+        try (InputStream snapshot = node.openBackup().join()) {
             Files.copy(snapshot, file);
         }
     }

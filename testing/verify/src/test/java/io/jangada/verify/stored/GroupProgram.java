@@ -341,12 +341,12 @@ final class GroupProgram implements Program {
     public void kill() throws IOException {
         if (fixture.has("restore")) {
             RaftNode<?> node = replicas.get(0).node;
-            try (InputStream backup = node.exportSnapshot(node.takeSnapshot().join())) {
+            try (InputStream backup = node.openBackup().join()) {
                 byte[] bytes = backup.readAllBytes();
                 add("undone");
                 // The first call only tests the backup.
                 node.read(() -> machines.get(0).restoresUntilKill = 2).join();
-                node.restoreSnapshot(new ByteArrayInputStream(bytes), Fixture.LIMIT);
+                node.rollBack(new ByteArrayInputStream(bytes), Fixture.LIMIT);
             }
         } else {
             if (fixture.has("failed")) {

@@ -142,7 +142,7 @@ final class SimMaintenance {
 
     private void copy(ObservedProcess process, SnapshotMeta snapshot) {
         LogIdentity identity = new LogIdentity(new ClusterId(1), process.id());
-        try (InputStream exported = process.client().exportSnapshot(snapshot);
+        try (InputStream exported = PortableSnapshot.export(process.machine().snapshots(), snapshot);
                 SegmentedLog log = SegmentedLog.open(new SimDisk("backup"), identity, BACKUP_LOG);
                 SnapshotFiles store = SnapshotFiles.open(log, SnapshotOptions.DEFAULT.withChunkBytes(4 << 10))) {
             PortableSnapshot portable = PortableSnapshot.open(exported);

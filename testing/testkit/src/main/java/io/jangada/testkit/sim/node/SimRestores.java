@@ -1,6 +1,5 @@
 package io.jangada.testkit.sim.node;
 
-import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
@@ -82,7 +81,7 @@ public final class SimRestores {
         ByteArrayOutputStream exported = new ByteArrayOutputStream();
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         SimStateMachine state = new SimStateMachine(process.id(), world);
-        try (InputStream in = process.client().exportSnapshot(snapshot)) {
+        try (InputStream in = PortableSnapshot.export(process.machine().snapshots(), snapshot)) {
             in.transferTo(exported);
             Backup backup = PortableSnapshot.asBackup(new ByteArrayInputStream(exported.toByteArray()));
             for (Backup.Piece piece = backup.next(1 << 20); piece != null; piece = backup.next(1 << 20)) {
@@ -163,7 +162,6 @@ public final class SimRestores {
         world.checks().told(world.scheduler().now(), index);
         writes.forEach(write -> recorder.ok(write, RegisterModel.DONE));
         world.stats().deed(Deed.BACKUP_RESTORED);
-        world.stats().coverage().called(RaftNode.class, "restoreSnapshot", InputStream.class, Duration.class);
     }
 
     private void failed(
