@@ -195,7 +195,6 @@ public record ServerJobs(
                 config.name(),
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
-                MemberAddress.OWN_LEVEL,
                 IndexQuota.announcement(backend.store()),
                 shared.withCurrentFiles(config).text());
         return new MemberAnnouncement(backend, timer, address, new MovedMembers(config))::check;

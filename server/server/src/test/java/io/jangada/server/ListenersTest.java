@@ -161,10 +161,6 @@ class ListenersTest {
                 List.of(new HttpUrl("a", 1)),
                 List.of(HttpUrl.parseInput("unixs:///run/a"), new HttpUrl("a", 2)));
         assertThat(MemberAddress.parse(address.text())).isEqualTo(address);
-        assertThat(address.text().split(" ", -1))
-                .contains("peers=http://a:1", "clients=http://a:2")
-                .anyMatch(field -> field.matches("name=\\w{64}"))
-                .noneMatch(field -> field.startsWith("secure-clients="));
     }
 
     private static String url(int port) {

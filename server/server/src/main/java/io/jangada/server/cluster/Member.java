@@ -8,30 +8,17 @@ import java.util.List;
 /**
  * One member of the cluster, as in member lists. The name is empty until the member is started for the first time.
  *
- * @param level see {@link MemberAddress#level}
  * @param maxIndexBytes see {@link MemberAddress#maxIndexBytes}
  */
 public record Member(
-        NodeId id,
-        String name,
-        List<HttpUrl> peerUrls,
-        List<HttpUrl> clientUrls,
-        boolean learner,
-        int level,
-        long maxIndexBytes) {
+        NodeId id, String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, boolean learner, long maxIndexBytes) {
 
     /** Returns a member with its data from this membership. */
     public static Member of(NodeId id, Membership membership) {
         boolean learner = membership.isLearner(id);
         return MemberAddress.tryParse(membership.infoOf(id).address())
                 .map(known -> new Member(
-                        id,
-                        known.name(),
-                        known.peerUrls(),
-                        known.clientUrls(),
-                        learner,
-                        known.level(),
-                        known.maxIndexBytes()))
-                .orElseGet(() -> new Member(id, "", List.of(), List.of(), learner, 0, 0));
+                        id, known.name(), known.peerUrls(), known.clientUrls(), learner, known.maxIndexBytes()))
+                .orElseGet(() -> new Member(id, "", List.of(), List.of(), learner, 0));
     }
 }

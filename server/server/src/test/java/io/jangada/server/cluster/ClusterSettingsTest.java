@@ -197,7 +197,7 @@ class ClusterSettingsTest {
             int id = info.size() + 1;
             String settings = SharedValues.of(member).text();
             MemberAddress address =
-                    new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), 5, 1, settings);
+                    new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), 1, settings);
             info.put(NodeId.of(id), MemberInfo.at(address.text()));
         }
         return Membership.ofVoters(info);

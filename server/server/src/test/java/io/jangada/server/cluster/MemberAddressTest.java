@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the text format of member addresses: it never changes, unknown fields are ignored, and errors are explained.
+ * Tests the text format of member addresses: stored texts stay readable, unknown fields are ignored, and errors are explained.
  */
 class MemberAddressTest {
     private static final MemberAddress FULL = new MemberAddress(
@@ -31,23 +31,16 @@ class MemberAddressTest {
         assertThat(MemberAddress.parse(FULL.text())).isEqualTo(FULL);
     }
 
-    /** Versions without TLS must be able to read the text. */
     @Test
-    void urlsWithTlsHaveTheirOwnField() {
-        MemberAddress address = new MemberAddress(
-                "", List.of(new HttpUrl("a", 1)), List.of(new HttpUrl(true, "b", 2), new HttpUrl("c", 3)));
-        assertThat(address.text()).isEqualTo("peers=http://a:1 clients=http://c:3 secure-clients=https://b:2");
-        assertThat(MemberAddress.parse(address.text())).isEqualTo(address);
-    }
-
-    @Test
-    void earlierVersionsCanReadUrlsWithTls() {
-        MemberAddress secure = new MemberAddress(
-                "n1", List.of(new HttpUrl(true, "10.0.0.1", 2380)), List.of(new HttpUrl("10.0.0.1", 2379)));
-        assertThat(secure.text())
-                .isEqualTo("name=n1 peers=http://10.0.0.1:2380 secure-peers=https://10.0.0.1:2380"
-                        + " clients=http://10.0.0.1:2379");
+    void theFurtherFieldsOfEarlierReleasesAreReadButNotWritten() {
+        MemberAddress secure = MemberAddress.parse("name=n full-name=n1 peers=http://a:1 secure-peers=https://a:1"
+                + " clients=http://c:3 secure-clients=https://b:2 socket-clients=unix://d:4 level=5");
+        assertThat(secure.text()).isEqualTo("name=n1 peers=https://a:1 clients=http://c:3,https://b:2,unix://d:4");
         assertThat(MemberAddress.parse(secure.text())).isEqualTo(secure);
+
+        MemberAddress socket = MemberAddress.parse("peers=http://localhost:0 socket-peers=unix://a:1");
+        assertThat(socket.text()).isEqualTo("peers=unix://a:1");
+        assertThat(MemberAddress.parse(socket.text())).isEqualTo(socket);
     }
 
     @Test
@@ -76,6 +69,6 @@ class MemberAddressTest {
     void aMemberOfAnotherProgramHasNoNameAndNoUrls() {
         NodeId id = NodeId.of(7);
         Membership foreign = Membership.ofVoters(Map.of(id, MemberInfo.at("10.0.0.1:7000")));
-        assertThat(Member.of(id, foreign)).isEqualTo(new Member(id, "", List.of(), List.of(), false, 0, 0));
+        assertThat(Member.of(id, foreign)).isEqualTo(new Member(id, "", List.of(), List.of(), false, 0));
     }
 }
