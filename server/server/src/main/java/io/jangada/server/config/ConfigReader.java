@@ -51,12 +51,9 @@ public final class ConfigReader {
      */
     public static ServerConfig readForRestore(@Nullable Path file, Settings flags, Map<String, String> environment) {
         Settings merged = merge(file, flags, environment);
-        if (flags.get(Setting.INITIAL_CLUSTER).isPresent()) {
-            for (Setting setting : List.of(Setting.JOIN, Setting.INITIAL_CLUSTER_STATE)) {
-                if (flags.get(setting).isEmpty()) {
-                    merged.remove(setting);
-                }
-            }
+        if (flags.get(Setting.INITIAL_CLUSTER).isPresent()
+                && flags.get(Setting.INITIAL_CLUSTER_STATE).isEmpty()) {
+            merged.remove(Setting.INITIAL_CLUSTER_STATE);
         }
         return new ConfigReader(merged, true).read();
     }
@@ -206,9 +203,6 @@ public final class ConfigReader {
     }
 
     private TokenSettings tokens() {
-        if (given(Setting.STRICT_AUTH) && !isTrue(Setting.STRICT_AUTH)) {
-            LOG.warn("strict-auth: false has no effect, because authentication is always strict. Remove this setting");
-        }
         Duration simpleTtl = Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL));
         return parse(Setting.AUTH_TOKEN, text(Setting.AUTH_TOKEN), text -> TokenSettings.parse(text, simpleTtl));
     }
@@ -225,18 +219,9 @@ public final class ConfigReader {
     }
 
     private boolean joins() {
-        boolean join = given(Setting.JOIN);
-        if (!given(Setting.INITIAL_CLUSTER_STATE)) {
-            return join;
-        }
         String state = text(Setting.INITIAL_CLUSTER_STATE);
         if (!state.equals("new") && !state.equals("existing")) {
             throw invalid(Setting.INITIAL_CLUSTER_STATE, "it must be 'new' or 'existing'");
-        }
-        if (join && state.equals("new")) {
-            throw invalid(
-                    Setting.INITIAL_CLUSTER_STATE,
-                    "a member that joins a cluster (--join) needs 'existing'; change the value or remove the setting");
         }
         return state.equals("existing");
     }

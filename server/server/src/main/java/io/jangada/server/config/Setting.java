@@ -31,9 +31,8 @@ public enum Setting {
     INITIAL_CLUSTER_STATE(
             "initial-cluster-state",
             "new|existing",
-            "new; existing with --join",
+            "new",
             "Start a new cluster, or join a running one. Used only with an empty data folder."),
-    JOIN("join", "URLS", "none", "Deprecated; any value means --initial-cluster-state existing."),
     MEMBERS_MOVED(
             "members-moved", "true|false", "false", "Whether --initial-cluster has new addresses of the members."),
     INITIAL_CLUSTER_TOKEN(
@@ -63,7 +62,6 @@ public enum Setting {
             "max-concurrent-streams", "COUNT", "20000", "Calls of one connection at the same time; at most 20000."),
     REPORTED_ETCD_VERSION(
             "reported-etcd-version", "VERSION", ApiVersion.DEFAULT.server(), "Version of etcd that clients see."),
-    FLOOD_SHARE("flood-share", "PERCENT", "10", "Deprecated; has no effect."),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",
             "TIME",
@@ -127,7 +125,6 @@ public enum Setting {
             "simple",
             "Tokens of users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
     AUTH_TOKEN_TTL("auth-token-ttl", "SECONDS", "300", "Seconds without a request after which simple tokens expire."),
-    STRICT_AUTH("strict-auth", "true|false", "true", "Has no effect: authentication is always strict."),
     PEER_CERT_FILE(
             "peer-cert-file",
             "FILE",

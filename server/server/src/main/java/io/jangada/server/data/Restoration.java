@@ -95,7 +95,7 @@ public final class Restoration {
     public static void check(ServerConfig config) {
         if (config.joins()) {
             throw new StartException(
-                    "a backup can only be restored into a new cluster. Remove --join and --initial-cluster-state"
+                    "a backup can only be restored into a new cluster. Remove --initial-cluster-state"
                             + " existing; a member that joins a running cluster gets the state from its members");
         }
         try {

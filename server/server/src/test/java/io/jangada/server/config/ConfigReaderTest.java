@@ -133,12 +133,12 @@ class ConfigReaderTest {
     }
 
     @Test
-    void joinUrlsMakeAMemberJoin() {
+    void aJoiningMemberAdvertisesItsOwnUrls() {
         Map<Setting, String> flags = Map.of(
                 Setting.NAME,
                 "n4",
-                Setting.JOIN,
-                "http://a:1,http://b:2",
+                Setting.INITIAL_CLUSTER_STATE,
+                "existing",
                 Setting.INITIAL_ADVERTISE_PEER_URLS,
                 "http://d:4",
                 Setting.ADVERTISE_CLIENT_URLS,
@@ -163,15 +163,6 @@ class ConfigReaderTest {
         ServerConfig config = read(null, flags, Map.of());
         assertThat(config.joins()).isTrue();
         assertThat(config.advertisePeerUrl()).isEqualTo(new HttpUrl("127.0.0.1", 1003));
-    }
-
-    @Test
-    void joinAndInitialClusterStateNewAreRejected() {
-        Map<Setting, String> flags = Map.of(Setting.JOIN, "http://a:1", Setting.INITIAL_CLUSTER_STATE, "new");
-        assertThatThrownBy(() -> read(null, flags, Map.of()))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining(
-                        "initial-cluster-state 'new' cannot be used: a member that joins a cluster (--join)");
     }
 
     @Test
@@ -281,7 +272,6 @@ class ConfigReaderTest {
             AUTO_COMPACTION_RETENTION      | -1            | it must be a time such as 500ms, 5s, 10m or 1h30m
             AUTO_COMPACTION_RETENTION      | -1h           | it must be more than 0s
             WATCH_PROGRESS_NOTIFY_INTERVAL | 5             | it must be a time such as 500ms, 5s, 10m or 1h30m
-            STRICT_AUTH                    | maybe         | true
             WATCH_PROGRESS_NOTIFY_INTERVAL | 0s            | it must be more than 0s
             WATCH_PROGRESS_NOTIFY_INTERVAL | 999us         | it is less than 1ms
             """)
