@@ -91,7 +91,6 @@ spec:
             - name: JANGADA_INITIAL_ADVERTISE_PEER_URLS
               value: {{ if $peerSecret }}https{{ else }}http{{ end }}://{{ $host }}:{{ .Values.ports.peer }}
             {{- if $insecure }}
-            {{- /* Not in the file of the settings: during an upgrade, pods of 0.7.0 would reject that key. */}}
             - {name: JANGADA_INSECURE, value: "true"}
             {{- end }}
             {{- include "jangada.clientEnv" . | nindent 12 }}

@@ -5,7 +5,6 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
-import io.jangada.bench.measure.PlainText;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ final class JangadaHost {
 
     private static BenchedNode start(int self, Path folder, List<Integer> ports)
             throws IOException, InterruptedException {
-        RaftHost host = PlainText.of(RaftHost.builder())
+        RaftHost host = RaftHost.builder().insecure()
                 .self(NodeId.of(self), JangadaNode.address(ports, self))
                 .directory(folder)
                 .start();

@@ -4,7 +4,6 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
-import io.jangada.bench.measure.PlainText;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
@@ -51,7 +50,7 @@ final class JangadaNode implements BenchedNode {
                     new LogIdentity(owner.cluster(), owner.node()),
                     LogOptions.DEFAULT));
         }
-        node = withPeers(Boolean.getBoolean(SECRET) ? builder : PlainText.of(builder), self, ports)
+        node = withPeers(Boolean.getBoolean(SECRET) ? builder : builder.insecure(), self, ports)
                 .start();
     }
 

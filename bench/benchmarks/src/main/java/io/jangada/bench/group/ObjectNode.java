@@ -4,7 +4,6 @@ import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.Load;
 import io.jangada.bench.measure.NodeProgram;
-import io.jangada.bench.measure.PlainText;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.objects.Command;
@@ -65,7 +64,7 @@ final class ObjectNode implements BenchedNode {
 
     private ObjectNode(int self, Path folder, List<Integer> ports) throws IOException {
         Replicated.Builder<Bank> usual = Replicated.transactional(Bank::new);
-        Replicated.Builder<Bank> builder = Boolean.getBoolean(JangadaNode.SECRET) ? usual : PlainText.of(usual);
+        Replicated.Builder<Bank> builder = Boolean.getBoolean(JangadaNode.SECRET) ? usual : usual.insecure();
         if (Boolean.getBoolean(JangadaNode.LONG_LOG)) {
             builder.node(node -> node.snapshots(SnapshotPolicy.ON_REQUEST));
         }

@@ -4,7 +4,6 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.bench.measure.BenchedNode;
 import io.jangada.bench.measure.NodeProgram;
-import io.jangada.bench.measure.PlainText;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.RemoteClient;
 import io.jangada.remote.RemoteServer;
@@ -48,8 +47,8 @@ final class ServingNode implements BenchedNode {
         var builder = Jangada.builder(new SessionStateMachine<>(new CountingMachine(commands), CODEC, LIMITS))
                 .directory(folder)
                 .self(NodeId.of(self), JangadaNode.address(ports, self));
-        node = JangadaNode.withPeers(PlainText.of(builder), self, ports).start();
-        server = PlainText.of(RemoteServer.builder(node, CODEC)).start("127.0.0.1:0");
+        node = JangadaNode.withPeers(builder.insecure(), self, ports).start();
+        server = RemoteServer.builder(node, CODEC).insecure().start("127.0.0.1:0");
     }
 
     public static void main(String[] args) throws Exception {

@@ -2,7 +2,6 @@ package io.jangada.bench.locks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.bench.measure.PlainText;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationBuilder;
 import io.jangada.coordination.FencedLock;
@@ -39,12 +38,12 @@ public final class JangadaLocks extends LockProgram {
             String address = "127.0.0.1:" + ports.get(id + 2);
             builder = id == number ? builder.self(id, address) : builder.peer(id, address);
         }
-        started = PlainText.of(builder).start();
+        started = builder.insecure().start();
     }
 
     @Override
     protected void connect(List<String> addresses) throws IOException {
-        started = PlainText.of(Coordination.builder()).connectTo(addresses).start();
+        started = Coordination.builder().insecure().connectTo(addresses).start();
     }
 
     @Override
