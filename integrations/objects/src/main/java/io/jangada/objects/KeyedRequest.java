@@ -18,10 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The idempotency key of a request. It and its lifetime are two further items in the JSON array of the command, so a
- * leader of 0.7.0 rejects the request.
- */
+/** The idempotency key of a request. It and its lifetime are two further items in the JSON array of the command. */
 record KeyedRequest(String key, long lifetimeMillis) {
     static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
 

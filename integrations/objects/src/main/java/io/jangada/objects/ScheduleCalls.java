@@ -82,7 +82,7 @@ final class ScheduleCalls {
                 notes.path(JobStep.LEFT).asLong()));
     }
 
-    /** Sends an action as a JSON object. That is no command, so a leader of 0.7.0 rejects it. */
+    /** Sends an action as a JSON object. */
     static CompletableFuture<Boolean> send(ObjectMember<?> member, String action, String name, Executor callbacks) {
         member.requireOutside();
         JsonNode request = BindingScope.TREES.createObjectNode().put(action, requireNonNull(name, "name"));

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><strong>Order</strong>: if one call of {@link #submit} returns before another one begins, its command never
  *       takes effect after the other one, even if it fails or its outcome is unknown. A failed command does not stop
- *       the later ones. This holds as soon as no member runs release 0.7.0.
+ *       the later ones.
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException}. After an {@link OutcomeUnknownException},
  *       the command can still take effect. Its effect is final when a later command of this session succeeds: it then
  *       took place or never will.

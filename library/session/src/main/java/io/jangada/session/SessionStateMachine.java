@@ -520,7 +520,7 @@ public final class SessionStateMachine<R extends @Nullable Object> implements St
         return table.logTimeMillis();
     }
 
-    /** Returns whether the sessions keep the order of their commands. They do once all members are upgraded. */
+    /** Returns whether the sessions keep the order of their commands. They do from the entry UPGRADE on. */
     public boolean keepsOrder() {
         return table.keepsOrder;
     }

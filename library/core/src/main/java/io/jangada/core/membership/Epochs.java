@@ -7,7 +7,7 @@ package io.jangada.core.membership;
 public final class Epochs {
     /** The value of {@code NodeStatus.waitingFor} while a node has a leader and awaits an epoch. */
     public static final String WAIT = "the start of an epoch after the restore or recovery. If this lasts, check that"
-            + " all members run release 0.8.0 or later, and that their clocks agree";
+            + " the clocks of the members agree";
 
     /** The lowest start of an epoch: the year 2001, in microseconds since 1970. */
     private static final long LOWEST_START = 1_000_000_000_000_000L;

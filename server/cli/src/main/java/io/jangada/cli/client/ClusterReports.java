@@ -31,7 +31,7 @@ public record ClusterReports(
 
     /**
      * Asks the endpoints. One of them asks the remaining members over the peer ports, because their client URLs may be
-     * unreachable from here. Release 0.7.0 does not answer there, so the client URLs come last.
+     * unreachable from here. A member that does not answer there is asked at its client URLs.
      */
     public static ClusterReports of(List<ServerEndpoint> endpoints) {
         EndpointLoop.Outcomes<MemberReport> named = new EndpointLoop(endpoints).each("", ClusterReports::ask);

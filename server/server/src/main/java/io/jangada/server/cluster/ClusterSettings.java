@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The shared settings that the members have announced, and the policy that follows from them. Each member derives the
  * same policy, so it does not depend on the leader. Immutable.
  *
- * <p>A member that is down counts. A member that has never run, or runs release 0.7.0, has announced nothing.
+ * <p>A member that is down counts. A member that has never run has announced nothing.
  */
 public final class ClusterSettings {
     private final Membership membership;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the text format of member addresses: stored texts stay readable, unknown fields are ignored, and errors are explained.
+ * Tests the text of member addresses: stored texts stay readable, unknown fields are ignored, and errors are explained.
  */
 class MemberAddressTest {
     private static final MemberAddress FULL = new MemberAddress(
