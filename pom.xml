@@ -51,7 +51,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-04T22:47:12Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T15:12:58Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <jangada.published.versions>remove</jangada.published.versions>
 

@@ -32,7 +32,7 @@
 
   <properties>
     <!-- The version of all modules. Set another one with -Drevision=1.2.3. -->
-    <revision>0.8.0</revision>
+    <revision>0.9.0</revision>
     <!-- A placeholder. The profile `release` requires the URL of the git repository in -Djangada.url. -->
     <jangada.url>https://example.org/jangada</jangada.url>
     <!-- The published POM of this module keeps its dependencyManagement. The other modules remove theirs. -->

@@ -17,12 +17,13 @@ import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests new clusters in which one real server has an earlier release. */
+/** Tests clusters in which real servers have an earlier release. */
 @Timeout(2_400)
 final class MixedClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -33,7 +34,6 @@ final class MixedClusterTest {
             "--max-request-bytes=" + (4 << 20),
             "--request-timeout=60000");
 
-    /** While a member has not answered, 0.7.0 itself uses no users, bcrypt, large commands or snapshots of files. */
     @Test
     @Tag("slow")
     void theLastReleaseUnderstandsAllFeaturesBeforeAllMembersHaveAnswered(@TempDir Path folder) {
@@ -107,15 +107,33 @@ final class MixedClusterTest {
     /** This test also fails the checks of a release in a checkout without history, which skips the upgrade tests. */
     @Test
     @Tag("release")
-    void aServerOfAnOlderReleaseIsRefusedWithAdvice(@TempDir Path folder) {
-        try (RealCluster cluster = RealCluster.unstarted(3, folder, List.of())) {
-            cluster.nodes().get(2).use(Release.of("0.5.0"));
-            cluster.nodes().forEach(ServerNode::start);
-            Waiting.until(
-                    "the refusal",
-                    LIMIT,
-                    () -> cluster.nodes().get(0).log().contains("Upgrade to 0.7.0 first, or stop all members"),
-                    cluster::logs);
+    void aMemberThatHasMissedTheLastUpgradeIsRefusedWithAdviceThatWorks(@TempDir Path folder) {
+        Release last = Release.last();
+        try (RealCluster cluster = RealCluster.start(Release.of("0.7.0"), 3, folder, List.of(), _ -> {})) {
+            restart(cluster, 0, last);
+            restart(cluster, 1, last);
+            cluster.awaitServing(LIMIT);
+
+            ServerNode upgraded = restart(cluster, 0, null);
+            String advice = "Upgrade to 0.8.0 first, or stop all members";
+            Waiting.until("the refusal", LIMIT, () -> upgraded.log().contains(advice), cluster::logs);
+
+            restart(cluster, 0, last);
+            restart(cluster, 2, last);
+            cluster.awaitServing(LIMIT);
+            restart(cluster, 0, null);
+            cluster.awaitServing(LIMIT);
         }
+    }
+
+    /** Restarts a member with a release, or with this build if it is null. */
+    private static ServerNode restart(RealCluster cluster, int member, @Nullable Release release) {
+        ServerNode node = cluster.nodes().get(member);
+        assertThat(node.stop(LIMIT)).as(node.log()).isZero();
+        node.use(release);
+        node.start();
+        // A process that is still starting does not end with the code 0.
+        Waiting.until("the start", LIMIT, () -> release == null || node.isServing(), cluster::logs);
+        return node;
     }
 }

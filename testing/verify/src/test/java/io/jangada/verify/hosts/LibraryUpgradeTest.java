@@ -44,7 +44,6 @@ final class LibraryUpgradeTest {
     private final List<InteractiveProcess> starts = new ArrayList<>();
     private final Map<Integer, InteractiveProcess> running = new HashMap<>();
     private String kind = "";
-    private boolean acceptsPlainText = true;
 
     LibraryUpgradeTest(@TempDir Path folder) {
         this.folder = folder;
@@ -71,12 +70,6 @@ final class LibraryUpgradeTest {
         // Likewise, upgraded members lead and send the snapshots here. The stopped member keeps the way back.
         restart(oldProgram, groups, 3, 2, 1);
         restart(CURRENT, groups, 1, 2, 3);
-        acceptsPlainText = false;
-        for (int id : IDS) {
-            stop(id);
-            start(id, CURRENT, folder);
-            awaitNumbers(1);
-        }
         // The members store entries and snapshots after all are upgraded.
         running.values().forEach(process -> order(process, "snapshot"));
         requireAllAcknowledgedNumbers();
@@ -126,9 +119,7 @@ final class LibraryUpgradeTest {
         List<String> command =
                 new ArrayList<>(List.of(ServerCommand.java(), "-Xmx256m", "-XX:+UseSerialGC", ServerCommand.SHORT_RUN));
         command.addAll(List.of("-Dlogback.configurationFile=" + folder.resolve("logback.xml"), "-cp", classPath));
-        if (classPath.equals(CURRENT)) {
-            command.addAll(List.of("-Dsecret=" + folder.resolve("secret"), "-Dplain=" + acceptsPlainText));
-        }
+        command.add("-Dsecret=" + folder.resolve("secret"));
         command.addAll(List.of(SequenceProgram.class.getName(), kind, "" + id, "" + starts.size()));
         command.addAll(addresses);
         InteractiveProcess process = InteractiveProcess.start(command, place, starts.size() + ".log");

@@ -76,7 +76,8 @@ public final class SequenceProgram {
     }
 
     private RaftHost host(int self, List<String> addresses) throws IOException {
-        RaftHost host = upgraded(RaftHost.builder())
+        RaftHost host = RaftHost.builder()
+                .secret(Path.of(System.getProperty("secret")))
                 .self(NodeId.of(self), addresses.get(self - 1))
                 .directory(Path.of("data-" + self))
                 .start();
@@ -87,26 +88,10 @@ public final class SequenceProgram {
         return host;
     }
 
-    /** Follows the upgrade step for ports, as the system properties ask. The last release lacks these methods. */
-    private static <B> B upgraded(B builder) {
-        try {
-            if (System.getProperty("secret") != null) {
-                builder.getClass()
-                        .getMethod("secret", Path.class)
-                        .invoke(builder, Path.of(System.getProperty("secret")));
-            }
-            if (Boolean.getBoolean("plain")) {
-                builder.getClass().getMethod("acceptPlainText").invoke(builder);
-            }
-            return builder;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     private RaftNode<Long> node(int self, List<String> addresses) throws IOException {
         Sequences state = new Sequences(nodes.size(), start);
-        Jangada<Long> builder = upgraded(Jangada.builder(state))
+        Jangada<Long> builder = Jangada.builder(state)
+                .secret(Path.of(System.getProperty("secret")))
                 .self(NodeId.of(self), addresses.get(self - 1))
                 .directory(Path.of("data-" + self));
         start(builder, state, self, addresses);

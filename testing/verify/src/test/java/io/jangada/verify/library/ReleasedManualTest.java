@@ -34,8 +34,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ReleasedManualTest {
-    private static final String VERSION = "0.7.0";
-    private static final String COMMIT = "6eb3460d";
+    private static final String VERSION = "0.8.0";
+    private static final String COMMIT = "9f968483e";
     private static final Duration LIMIT = Duration.ofMinutes(8);
 
     private Path release = Path.of("");

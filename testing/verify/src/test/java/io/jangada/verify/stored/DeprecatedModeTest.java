@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,14 +44,19 @@ final class DeprecatedModeTest {
         this.folder = folder;
     }
 
-    /** The build of a release has only the server and its modules. */
+    /** The build of 0.7.0 has only the server and its modules. That of 0.8.0 has the libraries of objects. */
     @BeforeAll
-    static void compileTheOldProgram(@TempDir Path classes) {
+    static void compileTheOldProgram(@TempDir Path classes) throws IOException {
         Release release = Release.of("0.7.0");
-        String libraries = ServerCommand.classPath().stream()
-                .filter(entry -> entry.getFileName().toString().matches("(jackson|objenesis|jspecify)-.*"))
-                .map(entry -> ":" + entry)
-                .collect(Collectors.joining("", release.classPath(), ""));
+        String libraries;
+        try (Stream<Path> jars = Files.list(Release.of("0.8.0").source("server/cli/target/lib"))) {
+            libraries = Stream.concat(
+                            jars.filter(jar -> jar.getFileName().toString().matches("(jackson|objenesis)-.*")),
+                            ServerCommand.classPath().stream()
+                                    .filter(jar -> jar.getFileName().toString().startsWith("jspecify-")))
+                    .map(jar -> ":" + jar)
+                    .collect(Collectors.joining("", release.classPath(), ""));
+        }
         String script = """
                 sed s/Replicated.transactional/Replicated.builder/ "$3" > QueueProgram.java
                 "$1" -proc:none -nowarn -cp "$2" -d . QueueProgram.java \
