@@ -274,7 +274,6 @@ public enum Setting {
                 || this == CONSOLE_HOSTS
                 || this == LISTEN_CLIENT_HTTP_URLS
                 || this == LISTEN_METRICS_URLS
-                || this == JOIN
                 || valueLabel.equals("NAMES");
     }
 

@@ -90,7 +90,6 @@ public final class SettingScopes {
                     INITIAL_CLUSTER,
                     INITIAL_CLUSTER_STATE,
                     INITIAL_CLUSTER_TOKEN,
-                    JOIN,
                     MEMBERS_MOVED -> Scope.IDENTITY;
             case LISTEN_CLIENT_HTTP_URLS, LISTEN_METRICS_URLS, CONSOLE_HOSTS -> Scope.ADDRESS;
             case DATA_DIR,
