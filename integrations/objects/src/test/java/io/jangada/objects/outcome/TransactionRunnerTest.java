@@ -50,14 +50,16 @@ final class TransactionRunnerTest {
     }
 
     private void request(String letter) {
-        var name = new HandedRequest.Name(1, ++sequence);
+        // One session for all requests would expire when the clock jumps.
+        apply(SessionCommand.open(process.epochMillis()));
+        var name = new HandedRequest.Name(index, 1);
         byte[] request = ("2C" + letter).getBytes(UTF_8);
         requests.put(name, new HandedRequest(HandedRequest.Kind.FIRST, TICKET, name, 0, request, process.nanoTime()));
         queue.add(requireNonNull(requests.get(name)));
     }
 
     private void repeat(HandedRequest declined) {
-        process.after(1, () -> queue.add(requireNonNull(requests.get(declined.name))));
+        process.after(100_000_000, () -> queue.add(requireNonNull(requests.get(declined.name))));
     }
 
     private void pass(long millis) {

@@ -5,6 +5,7 @@ import io.jangada.objects.CommandContext;
 import io.jangada.objects.Replicated;
 import io.jangada.objects.Table;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,9 +16,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A replicated object. The fixtures contain the names of these classes and of their fields. Those with the word
- * {@code deprecated} are from {@code Replicated.builder}, with a {@code TreeMap} and without timers.
+ * {@code deprecated} are from {@code Replicated.builder}, with a {@code TreeMap} and without timers. Those with
+ * {@code open} are from 0.7.0, and end with a request that has no outcome.
  */
 final class ObjectsProgram implements Program {
+    private static volatile boolean kills;
+
     private final Fixture fixture;
     private final Replicated<Shop> shop;
     private final CompletableFuture<Replicated<Shop>> started = new CompletableFuture<>();
@@ -45,6 +49,7 @@ final class ObjectsProgram implements Program {
             switch (name) {
                 case "delivered", "undelivered" -> context.emit(new Ordered(name));
                 case "schedule" -> schedule(context);
+                case "open" -> killIfWriting();
                 case "fail" -> throw new IllegalStateException("Only format 1 keeps this order");
                 default -> {}
             }
@@ -61,6 +66,17 @@ final class ObjectsProgram implements Program {
                 schedule(context);
             }
             return exists;
+        }
+    }
+
+    /** Leaves its request open in the log of a release that has the request before it runs the command. */
+    private static void killIfWriting() {
+        try {
+            if (kills) {
+                Fixture.killThisProcess();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -129,6 +145,15 @@ final class ObjectsProgram implements Program {
     @Override
     public void backUp(Path file) throws IOException {
         Fixture.export(shop.node(), file);
+    }
+
+    @Override
+    public void kill() throws IOException {
+        if (fixture.has("open")) {
+            kills = true;
+            add("open");
+        }
+        Fixture.killThisProcess();
     }
 
     @Override
