@@ -156,7 +156,7 @@ public final class ManualLeader {
 
     private SessionReply<byte[]> apply(byte[] entry) {
         SessionReply<byte[]> reply = machine.apply(++index, TERM, entry);
-        machine.batchApplied(index);
+        machine.batchApplied(index, TERM);
         return reply;
     }
 

@@ -275,8 +275,9 @@ public final class OutcomeMachine implements StateMachine<SessionReply<byte[]>> 
     }
 
     @Override
-    public void batchApplied(long index) {
-        sessions.batchApplied(index);
+    public void batchApplied(long index, long term) {
+        // Only this form lets the sessions learn of an entry UPGRADE, for which the commands wait.
+        sessions.batchApplied(index, term);
         changed();
     }
 

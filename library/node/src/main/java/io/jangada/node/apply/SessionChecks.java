@@ -194,9 +194,9 @@ public final class SessionChecks implements SessionListener {
 
     @Override
     public boolean agreeOnOrder(boolean keepsOrder) {
-        boolean wasNeeded = needsUpgrade();
         order.reported(keepsOrder);
-        if (!wasNeeded && needsUpgrade()) {
+        // The state machine can have ended its hold since the previous call.
+        if (needsUpgrade()) {
             inbox.wake();
         }
         return order.isKept();
