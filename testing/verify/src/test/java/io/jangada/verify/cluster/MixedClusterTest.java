@@ -129,10 +129,10 @@ final class MixedClusterTest {
     /** Restarts a member with a release, or with this build if it is null. */
     private static ServerNode restart(RealCluster cluster, int member, @Nullable Release release) {
         ServerNode node = cluster.nodes().get(member);
-        assertThat(node.stop(LIMIT)).as(node.log()).isZero();
+        // If this build has led, a member of 0.7.0 may have exited at an unknown command.
+        node.kill9();
         node.use(release);
         node.start();
-        // A process that is still starting does not end with the code 0.
         Waiting.until("the start", LIMIT, () -> release == null || node.isServing(), cluster::logs);
         return node;
     }
