@@ -66,7 +66,6 @@ class GroupNamesTest {
     private static final List<String> ABOUT_ALL_GROUPS = List.of(
             "BulkLink",
             "GuardedExecutor",
-            "HostHeartbeats",
             "HostedGroups",
             "OwnAddress",
             "NamedListener",

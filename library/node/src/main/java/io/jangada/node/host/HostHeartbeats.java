@@ -28,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of their common
@@ -40,7 +38,6 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
-    private static final Logger LOG = LoggerFactory.getLogger(HostHeartbeats.class);
     private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000;
 
     /** @param version the first version of the table with this policy */
