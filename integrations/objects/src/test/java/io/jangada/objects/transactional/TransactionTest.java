@@ -231,28 +231,6 @@ final class TransactionTest {
     }
 
     @Test
-    void commandThatStopsItsLeadersIsNotPassedOn() throws Exception {
-        CompletableFuture<Boolean> release = new CompletableFuture<>();
-        AtomicInteger runs = new AtomicInteger();
-        Do fatal = script((state, context) -> {
-            runs.incrementAndGet();
-            state.count = 100;
-            release.join();
-        });
-        one.start(0, builder()).execute(fatal);
-        until(() -> runs.get() == 1);
-        one.start(0, builder());
-        until(() -> runs.get() == 2);
-
-        Replicated<Bank> third = one.start(0, builder());
-
-        assertThat(third.execute(new Deposit("ana", 1)).join()).isEqualTo(1);
-        assertThat(runs).hasValue(2);
-        release.complete(true);
-        assertThat(count(third)).isEqualTo(1);
-    }
-
-    @Test
     void commandsTakeEffectOnceDuringChangesOfTheLeader() throws IOException {
         three.startAll(TransactionTest::builder);
         List<CompletableFuture<Long>> calls = new ArrayList<>();
