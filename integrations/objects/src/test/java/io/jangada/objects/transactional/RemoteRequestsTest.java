@@ -100,23 +100,21 @@ final class RemoteRequestsTest {
     }
 
     @Test
-    void aClientCanSendTheLettersOfBothReleasesAndNoneOfAMember() throws IOException {
+    void aClientCanSendOnlyTheLettersOfAClient() throws IOException {
         serve();
         RemoteClient<byte[]> client =
                 one.own(RemoteClient.builder(address, ResultCodec.BYTES).connect());
 
-        for (String header : List.of("1L", "2L", "2C", "2D", "1D", "2O", "1Q")) {
+        for (String header : List.of("1L", "2L", "2C", "2D", "1D", "2O", "1C", "1V")) {
             assertThat(failure(client.propose(bytes(header + "[\"Add\",{}]"))))
                     .isInstanceOf(CommandRejectedException.class);
         }
         assertThat(failure(client.propose(bytes("1")))).isInstanceOf(CommandRejectedException.class);
-        assertThat(client.read(bytes("1C[\"Count\",{}]")).join())
+        assertThat(client.read(bytes("1Q[\"Count\",{}]")).join())
                 .asString(UTF_8)
                 .startsWith("1X");
-        assertThat(client.propose(bytes("1C[\"Add\",{}]")).join()).isEqualTo(bytes("1R 1"));
-        assertThat(client.propose(bytes("1T[\"Add\",{}]")).join()).isEqualTo(bytes("1R 2"));
-        assertThat(client.read(bytes("1Q[\"Count\",{}]")).join()).isEqualTo(bytes("1R 2"));
-        assertThat(client.read(bytes("1V[\"Count\",{}]")).join()).isEqualTo(bytes("1R 2"));
+        assertThat(client.propose(bytes("1T[\"Add\",{}]")).join()).isEqualTo(bytes("1R 1"));
+        assertThat(client.read(bytes("1V[\"Count\",{}]")).join()).isEqualTo(bytes("1R 1"));
     }
 
     @Test
