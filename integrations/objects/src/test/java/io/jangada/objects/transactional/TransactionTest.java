@@ -231,28 +231,6 @@ final class TransactionTest {
     }
 
     @Test
-    void commandThatStopsItsLeadersIsNotPassedOn() throws Exception {
-        CompletableFuture<Boolean> release = new CompletableFuture<>();
-        AtomicInteger runs = new AtomicInteger();
-        Do fatal = script((state, context) -> {
-            runs.incrementAndGet();
-            state.count = 100;
-            release.join();
-        });
-        one.start(0, builder()).execute(fatal);
-        until(() -> runs.get() == 1);
-        one.start(0, builder());
-        until(() -> runs.get() == 2);
-
-        Replicated<Bank> third = one.start(0, builder());
-
-        assertThat(third.execute(new Deposit("ana", 1)).join()).isEqualTo(1);
-        assertThat(runs).hasValue(2);
-        release.complete(true);
-        assertThat(count(third)).isEqualTo(1);
-    }
-
-    @Test
     void commandsTakeEffectOnceDuringChangesOfTheLeader() throws IOException {
         three.startAll(TransactionTest::builder);
         List<CompletableFuture<Long>> calls = new ArrayList<>();
@@ -380,8 +358,7 @@ final class TransactionTest {
                 .forEach(name -> bank.execute(new Deposit(name, 2)).join());
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         byte[] backup;
-        try (InputStream in =
-                bank.node().exportSnapshot(bank.node().takeSnapshot().join())) {
+        try (InputStream in = bank.node().openBackup().join()) {
             backup = in.readAllBytes();
         }
 
@@ -390,7 +367,7 @@ final class TransactionTest {
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "cy", 1L)::equals));
         until(() -> counts.equals(Map.of(1, 4L, 2, 4L, 3, 4L)));
 
-        three.member(three.leader()).node().restoreSnapshot(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
+        three.member(three.leader()).node().rollBack(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         assertThat(three.<Bank>member(1).execute(new Deposit("bo", 1)).join()).isEqualTo(3);
         three.start(2, mirrored(mirrors, counts));

@@ -7,7 +7,6 @@ import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
-import io.jangada.core.membership.ReleaseNumber;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
@@ -29,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of their common
@@ -41,7 +38,6 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
-    private static final Logger LOG = LoggerFactory.getLogger(HostHeartbeats.class);
     private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000;
 
     /** @param version the first version of the table with this policy */
@@ -91,7 +87,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
         this.groups = groups;
         this.lastMembers = lastMembers;
         this.table = new RowTable(self);
-        // The negative version distinguishes a host from one of release 0.6.0, which greets as 0.7.0 does.
+        // Release 0.8.0 ignores a host whose version is positive.
         this.history = new RowHistory(Long.MIN_VALUE / 4 * 3 + (seed >>> 2));
         this.commits = new CommitNotices(this, transport);
         this.nextNanos = clock.nanoTime();
@@ -306,11 +302,7 @@ public final class HostHeartbeats extends SignalledWorker implements HostReceive
     @Override
     public void receive(Message message) {
         if (ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat) {
-            PeerHost peer = add(message.from());
-            if (!peer.isTooOld() && heartbeat.version() > 0) {
-                LOG.error(ReleaseNumber.tooOld("host " + message.from()));
-            }
-            peer.received(heartbeat, clock.nanoTime());
+            add(message.from()).received(heartbeat, clock.nanoTime());
             return;
         }
         Notice notice = Notices.decode(message);
