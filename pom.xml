@@ -62,7 +62,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <gson.version>2.15.0</gson.version>
-    <jackson-databind.version>2.23.1</jackson-databind.version>
+    <jackson-databind.version>3.3.0</jackson-databind.version>
     <objenesis.version>3.7</objenesis.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

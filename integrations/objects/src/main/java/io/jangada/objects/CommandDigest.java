@@ -1,6 +1,5 @@
 package io.jangada.objects;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Description;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Computes a digest that equal commands share, in any JVM and release. It ignores the classes of collections, the order
@@ -39,20 +39,20 @@ final class CommandDigest {
 
     /** It needs the type, because an array of strings can look like a set. */
     private String textOf(JsonNode type, JsonNode value) {
-        JsonNode members = classes.path(type.asText()).path("members");
+        JsonNode members = classes.path(type.asString("")).path("members");
         if (value.isArray() && type.isArray()) {
             return itemsOf(type, value).toString();
-        } else if (value.isArray() && members.has(value.path(0).asText())) {
-            return value.path(0) + textOf(members.path(value.path(0).asText()), value.path(1));
+        } else if (value.isArray() && members.has(value.path(0).asString(""))) {
+            return value.path(0) + textOf(members.path(value.path(0).asString("")), value.path(1));
         } else if (!value.isObject() || members.isMissingNode()) {
             return value.toString();
         }
         Map<String, String> fields = new TreeMap<>();
-        value.fieldNames().forEachRemaining(name -> {
+        value.propertyNames().forEach(name -> {
             // The binding accepts an unknown field only if it is empty.
             JsonNode declared = members.path(name);
             JsonNode field = value.path(name);
-            boolean isZero = PRIMITIVES.contains(declared.asText()) && ZEROS.contains(field.asText());
+            boolean isZero = PRIMITIVES.contains(declared.asString("")) && ZEROS.contains(field.asString(""));
             if (!declared.isMissingNode() && !field.isNull() && !isZero) {
                 fields.put(name, textOf(declared, field));
             }
@@ -62,13 +62,13 @@ final class CommandDigest {
     }
 
     private List<String> itemsOf(JsonNode type, JsonNode value) {
-        boolean isArray = type.path(0).asText().equals("Array");
+        boolean isArray = type.path(0).asString("").equals("Array");
         List<String> items = new ArrayList<>();
         for (int i = isArray ? 0 : 1; i < value.size(); i += type.size() - 1) {
             String item = textOf(type.path(1), value.path(i));
             items.add(type.size() == 2 ? item : item + "=" + textOf(type.path(2), value.path(i + 1)));
         }
-        String kind = isArray ? "" : value.path(0).asText();
+        String kind = isArray ? "" : value.path(0).asString("");
         if (kind.contains("SET") || kind.contains("MAP") || kind.equals("HEAP")) {
             Collections.sort(items);
         }

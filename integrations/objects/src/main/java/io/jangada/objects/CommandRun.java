@@ -2,8 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Defaults;
@@ -25,6 +23,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One run of a command on a copy of the state, and the context of that command. */
 final class CommandRun<S> implements CommandContext {
@@ -133,7 +133,7 @@ final class CommandRun<S> implements CommandContext {
         Repetition repetition = Repetition.in(notes);
         if (repetition != null) {
             // The next run exists before this one starts, so that the command can cancel or replace it.
-            String name = notes.path(TimerRows.NAME).asText();
+            String name = notes.path(TimerRows.NAME).asString("");
             put(name, repetition.notBefore(nowMillis + 1), stored, repetition.notes(name));
         }
         return effect(apply((Command<S, ?>) command), changes(data));

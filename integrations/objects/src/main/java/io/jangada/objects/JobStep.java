@@ -2,8 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Description;
@@ -16,6 +14,8 @@ import io.jangada.objects.outcome.TimerRows;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.LongSupplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One transaction of a {@link RowJob}. The cursor is in the notes of its timer, so it moves with the rows. */
 final class JobStep<S, K, V> {
@@ -82,9 +82,9 @@ final class JobStep<S, K, V> {
             job.finish(run.copy.state, run);
             return run.effect(reply, run.changes(data));
         }
-        String name = notes.path(TimerRows.NAME).asText();
-        String last = notes.path(LAST).asText(table.keys.encode(rest.lastKey()));
-        long batch = notes.path(BATCH).asLong();
+        String name = notes.path(TimerRows.NAME).asString("");
+        String last = notes.path(LAST).asString(table.keys.encode(rest.lastKey()));
+        long batch = notes.path(BATCH).asLong(0);
         // After a failure, single rows isolate the one that has failed, and let those before it take effect.
         batch = notes.has(TimerRows.FAILURES) && batch > 1 ? 1 - batch : batch;
         // The job exists during its visits, so that they can cancel or replace it.
@@ -112,7 +112,7 @@ final class JobStep<S, K, V> {
             // A visit can write far more than its row has.
             long written = changes.stream().mapToLong(TableSet.Change::size).sum() + run.eventBytes();
             long fitting = Math.clamp(visited * MAX_BYTES / (written + 1), 1, Math.min(2 * visited, MAX_ROWS));
-            ObjectNode next = notes(name, notes.path(DONE).asLong() + visited, left, batch < 1 ? batch + 1 : fitting)
+            ObjectNode next = notes(name, notes.path(DONE).asLong(0) + visited, left, batch < 1 ? batch + 1 : fitting)
                     .put(AFTER, after)
                     .put(LAST, last)
                     .put(TABLE, table.name)
@@ -138,20 +138,20 @@ final class JobStep<S, K, V> {
     private NavigableMap<K, V> rest(ObjectNode notes) {
         if (!notes.has(AFTER)) {
             return view.isEmpty() ? view : view.headMap(view.lastKey(), true);
-        } else if (notes.path(LEFT).asLong() == 0) {
+        } else if (notes.path(LEFT).asLong(0) == 0) {
             return new Table<>();
         }
         List<String> all = MigrationHistory.stepsIn(data);
-        List<String> steps = all.subList(notes.path(MIGRATED).asInt(), all.size());
+        List<String> steps = all.subList(notes.path(MIGRATED).asInt(0), all.size());
         for (String step : steps) {
-            if (mayChangeKeys(step, steps, notes.path(TABLE).asText())) {
+            if (mayChangeKeys(step, steps, notes.path(TABLE).asString(""))) {
                 throw new UnstorableException("The step \"" + step + "\" of a migration may have changed the keys of "
                         + table.name + ", so the job cannot find the rows that it has not visited. Cancel it, and"
                         + " start a job that skips the visited ones");
             }
         }
-        K after = (K) table.keys.decode(notes.path(AFTER).asText());
-        return view.subMap(after, false, (K) table.keys.decode(notes.path(LAST).asText()), true);
+        K after = (K) table.keys.decode(notes.path(AFTER).asString(""));
+        return view.subMap(after, false, (K) table.keys.decode(notes.path(LAST).asString("")), true);
     }
 
     /** A step has the names of its own time. So after a rename, each step that could mean these keys counts. */

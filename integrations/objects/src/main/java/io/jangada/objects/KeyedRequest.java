@@ -2,8 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.KeyRows;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * The idempotency key of a request. It and its lifetime are two further items in the JSON array of the command, so a
@@ -59,8 +59,8 @@ record KeyedRequest(String key, long lifetimeMillis) {
         if (json.size() != ITEMS || !(json instanceof ArrayNode items)) {
             return null;
         }
-        Duration lifetime = Duration.ofMillis(items.remove(ITEMS - 1).asLong());
-        KeyedRequest keyed = of(items.remove(ITEMS - 2).asText(), lifetime);
+        Duration lifetime = Duration.ofMillis(items.remove(ITEMS - 1).asLong(0));
+        KeyedRequest keyed = of(items.remove(ITEMS - 2).asString(""), lifetime);
         keyed.requireValid();
         return keyed;
     }

@@ -1,6 +1,5 @@
 package io.jangada.objects;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.TableSet;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the completed migrations from the stored schema. Thread-safe. */
 final class MigrationHistory {
@@ -25,7 +25,7 @@ final class MigrationHistory {
     private static List<String> read(byte[] schema) {
         List<String> steps = new ArrayList<>();
         for (JsonNode migration : BindingScope.parse(schema, 0).path("migrations")) {
-            migration.path("steps").forEach(step -> steps.add(step.asText()));
+            migration.path("steps").forEach(step -> steps.add(step.asString("")));
         }
         return List.copyOf(steps);
     }

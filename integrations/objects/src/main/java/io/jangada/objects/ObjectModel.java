@@ -2,7 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.formatone.NewClasses;
 import io.jangada.objects.json.Binding;
@@ -38,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The classes of one release. It runs queries on copies of the data. The constructor lists all problems of the classes.

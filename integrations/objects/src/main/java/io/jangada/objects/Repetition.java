@@ -1,10 +1,10 @@
 package io.jangada.objects;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.TimerRows;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The times of a repeating command. All derive from the first one, so late runs and retries cause no drift. */
 record Repetition(long firstMillis, long periodMillis) {
@@ -15,7 +15,7 @@ record Repetition(long firstMillis, long periodMillis) {
     /** Returns the repetition in the notes of a timer, or null. */
     static @Nullable Repetition in(ObjectNode notes) {
         return notes.has(PERIOD)
-                ? new Repetition(notes.path(FIRST).asLong(), notes.path(PERIOD).asLong())
+                ? new Repetition(notes.path(FIRST).asLong(0), notes.path(PERIOD).asLong(0))
                 : null;
     }
 

@@ -2,8 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
@@ -11,10 +9,11 @@ import io.jangada.objects.outcome.CommandEffect;
 import io.jangada.objects.outcome.RequestCodec;
 import io.jangada.objects.outcome.TableSet;
 import io.jangada.objects.outcome.UserCall;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The request that stores rows from JSON. The leader puts them into its tables, so all checks of a command apply. */
 final class RowImport {
@@ -24,12 +23,12 @@ final class RowImport {
         return request.length > RequestCodec.HEADER_BYTES && request[RequestCodec.HEADER_BYTES] == RequestCodec.IMPORT;
     }
 
-    static <S> CommandEffect run(ObjectModel<S> model, byte[] request, UserCall call) throws IOException {
+    static <S> CommandEffect run(ObjectModel<S> model, byte[] request, UserCall call) {
         JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES + 1);
-        boolean writes = json.path("writes").asBoolean();
+        boolean writes = json.path("writes").asBoolean(false);
         if (writes && !RequestCodec.admitsImports(call.data)) {
             return rejected("A member may run release 0.7.0. Upgrade and start all members");
-        } else if (json.path("schema").asInt()
+        } else if (json.path("schema").asInt(0)
                 != Arrays.hashCode(call.data.table(TableSet.SCHEMA).rows().get(""))) {
             return rejected("The schema has changed during the import. Check that the file fits the new one");
         }
@@ -37,7 +36,7 @@ final class RowImport {
         TableSet.Change root = null;
         for (JsonNode row : json.path("rows")) {
             try {
-                if (row.get(1).asText().equals(TableSet.ROOT)) {
+                if (row.get(1).asString("").equals(TableSet.ROOT)) {
                     root = stateWith(model, (ObjectNode) row.get(3), call.data);
                 } else {
                     put(model, copy.state, row);
@@ -59,13 +58,13 @@ final class RowImport {
     }
 
     private static <S> void put(ObjectModel<S> model, S state, JsonNode row) {
-        String name = row.get(1).asText();
+        String name = row.get(1).asString("");
         Binding.OfTable table = model.state.tables().stream()
                 .filter(each -> WorkingCopy.nameOf(each).equals(name))
                 .findAny()
                 .orElseThrow(() -> olderRelease("the table " + name.substring(1)));
         ((Map<Object, Object>) requireNonNull(table.in(state)))
-                .put(table.keys.decode(row.get(2).asText()), decode(table.rows, row.get(3), "row"));
+                .put(table.keys.decode(row.get(2).asString("")), decode(table.rows, row.get(3), "row"));
     }
 
     /** Returns the value of a row. Fails if it has fields that the classes of this release would lose. */
@@ -80,8 +79,7 @@ final class RowImport {
     }
 
     /** Returns the row of the state with these fields replaced, as a command that does nothing would store it. */
-    private static TableSet.Change stateWith(ObjectModel<?> model, ObjectNode fields, TableSet data)
-            throws IOException {
+    private static TableSet.Change stateWith(ObjectModel<?> model, ObjectNode fields, TableSet data) {
         ObjectNode state = (ObjectNode) BindingScope.parse(
                 requireNonNull(data.table(TableSet.ROOT).rows().get("")), 0);
         TableSet.Change given =

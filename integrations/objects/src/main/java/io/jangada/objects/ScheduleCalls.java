@@ -2,8 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.objects.json.Binding;
@@ -23,6 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The calls of an operator that list, run and cancel scheduled commands. */
 final class ScheduleCalls {
@@ -76,10 +76,10 @@ final class ScheduleCalls {
                 new String(json, StandardCharsets.UTF_8),
                 Instant.ofEpochMilli(TimerRows.dueMillisOf(row)),
                 repetition == null ? null : Duration.ofMillis(repetition.periodMillis()),
-                notes.path(TimerRows.FAILURES).asLong(),
-                notes.path(TimerRows.ERROR).textValue(),
-                notes.path(JobStep.DONE).asLong(),
-                notes.path(JobStep.LEFT).asLong()));
+                notes.path(TimerRows.FAILURES).asLong(0),
+                notes.path(TimerRows.ERROR).stringValue(null),
+                notes.path(JobStep.DONE).asLong(0),
+                notes.path(JobStep.LEFT).asLong(0)));
     }
 
     /** Sends an action as a JSON object. That is no command, so a leader of 0.7.0 rejects it. */
@@ -103,7 +103,7 @@ final class ScheduleCalls {
     /** Runs an action on the leader. */
     static CommandEffect run(byte[] request, TableSet data, long nowMillis) {
         JsonNode json = BindingScope.parse(request, RequestCodec.HEADER_BYTES);
-        String name = json.path(json.has(RUN) ? RUN : CANCEL).textValue();
+        String name = json.path(json.has(RUN) ? RUN : CANCEL).stringValue(null);
         if (name == null) {
             return CommandEffect.rejected("The bytes are no Command. Send it with a ReplicatedClient");
         }

@@ -2,7 +2,6 @@ package io.jangada.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.index.IndexCache;
 import io.jangada.objects.index.IndexTree;
 import io.jangada.objects.json.Binding;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The private copy of the state for one command or query. It decodes the rows that the threads of the call use. */
 final class WorkingCopy<S> {
@@ -188,8 +188,8 @@ final class WorkingCopy<S> {
             this.stored = call.data.table(nameOf(binding));
             if (signature != null
                     && !stored.rows().isEmpty()
-                    && !signature.asText().equals(binding.keys.signature())) {
-                throw new UnstorableException("The data has " + binding.name + " as a " + signature.asText()
+                    && !signature.asString("").equals(binding.keys.signature())) {
+                throw new UnstorableException("The data has " + binding.name + " as a " + signature.asString("")
                         + ", but this release as a " + binding.keys.signature() + ". Use the release that wrote it");
             }
             table.rows.attach(stored, this, signature == null && stored.rows().isEmpty());

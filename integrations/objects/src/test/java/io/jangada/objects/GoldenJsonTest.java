@@ -56,7 +56,8 @@ final class GoldenJsonTest {
     private void add(String name, byte[] bytes) throws NoSuchAlgorithmException {
         String text = bytes.length > MAX_SHOWN_BYTES
                 ? bytes.length + " bytes with the SHA-256 "
-                        + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes))
+                        + HexFormat.of()
+                                .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes))
                 : new String(bytes, UTF_8);
         lines.add(name + ": " + text);
     }
@@ -182,7 +183,7 @@ final class GoldenJsonTest {
     }
 
     @Test
-    void anImportNamesAFileThatItCannotDecodeOrRead() throws IOException {
+    void anImportNamesAFileThatItCannotDecodeOrRead() {
         TableSet data = data();
         var group = new ObjectInspection.OfGroup(request -> Excerpt.answer(request, data));
         byte[] badUtf32 = {0, 0, 0, '{', 0x7F, 0x7F, 0x7F, 0x7F};

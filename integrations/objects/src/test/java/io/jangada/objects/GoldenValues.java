@@ -191,7 +191,11 @@ final class GoldenValues {
         List<BigDecimal> decimals = Stream.of("0", "0.00", "1.50", "100", "1E+2", "-1E-7", "1E+999", "9".repeat(101))
                 .map(BigDecimal::new)
                 .toList();
-        all.put("exact", new Exact(decimals, List.of(BigInteger.ZERO, BigInteger.TWO.pow(64).negate())));
+        all.put(
+                "exact",
+                new Exact(
+                        decimals,
+                        List.of(BigInteger.ZERO, BigInteger.TWO.pow(64).negate())));
         all.put("long number", new Exact(List.of(), List.of(BigInteger.TEN.pow(2_000))));
     }
 

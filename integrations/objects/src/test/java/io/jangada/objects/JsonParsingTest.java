@@ -4,12 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Parsers are reused, so no input may change the result of the next one. */
 final class JsonParsingTest {
@@ -34,7 +33,7 @@ final class JsonParsingTest {
     }
 
     @Test
-    void eachValueEqualsThatOfANewParserAfterAnyOtherInput() throws IOException {
+    void eachValueEqualsThatOfANewParserAfterAnyOtherInput() {
         for (String text : VALID) {
             JsonNode expected = BindingScope.TREES.readTree(text);
             for (String earlier : VALID) {

@@ -2,11 +2,6 @@ package io.jangada.objects.formatone;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.ContainerKind;
@@ -19,6 +14,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A state of format 1 as one object of the new classes. Its collections become tables. */
 final class FormatOneState {
@@ -85,7 +85,7 @@ final class FormatOneState {
             rows.clear();
         }
         ContainerKind kind = Stream.of(ContainerKind.values())
-                .filter(each -> each.name().equals(items.path(0).asText()))
+                .filter(each -> each.name().equals(items.path(0).asString("")))
                 .filter(each -> each != ContainerKind.OPTIONAL && each != ContainerKind.ENTRY)
                 .findAny()
                 .orElse(null);

@@ -1,6 +1,5 @@
 package io.jangada.objects.formatone;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.Bindings;
 import io.jangada.objects.json.Defaults;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The classes that receive the old data.

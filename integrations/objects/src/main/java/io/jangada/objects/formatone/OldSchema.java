@@ -1,10 +1,5 @@
 package io.jangada.objects.formatone;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeType;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,13 +13,18 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeType;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The types of the old classes, from the lines that they have stored. It walks JSON by these types. */
 final class OldSchema {
     private static final Set<String> FLOATING = Set.of("double", "Double", "float", "Float");
 
     /** The hexadecimal text of a floating-point number. Only a field with a type of number accepts it. */
-    private static final class HexNumber extends TextNode {
+    private static final class HexNumber extends StringNode {
         private static final long serialVersionUID = 1L;
 
         HexNumber(String text) {
@@ -98,15 +98,15 @@ final class OldSchema {
         if (json.isInt() && (type.endsWith("[]") || type.endsWith(">") || classes.containsKey(type))) {
             shared.add(numbered.get(json.intValue()));
             return numbered.get(json.intValue());
-        } else if (json.isTextual() && FLOATING.contains(type)) {
-            return new HexNumber(json.asText());
+        } else if (json.isString() && FLOATING.contains(type)) {
+            return new HexNumber(json.asString(""));
         }
         replaceParts(type, json, this::resolve);
-        if (json.isContainerNode() ? optionOf(type, json) == null : json.isTextual() && type.equals("byte[]")) {
+        if (json.isContainer() ? optionOf(type, json) == null : json.isString() && type.equals("byte[]")) {
             numbered.add(json);
         }
         if (json.isObject()) {
-            json.fieldNames().forEachRemaining(field -> {
+            json.propertyNames().forEach(field -> {
                 if (!isEmpty(
                         json.get(field), classes.getOrDefault(type, Map.of()).getOrDefault(field, ""))) {
                     filled.add(rawOf(type) + "." + field);
@@ -126,10 +126,10 @@ final class OldSchema {
         if (json.isArray()) {
             return json.size() == (type.endsWith("[]") ? 0 : 1);
         } else if (type.equals("byte[]")) {
-            return json.isNull() || json.asText().isEmpty();
+            return json.isNull() || json.asString("").isEmpty();
         }
         return json.isNull()
-                || (!type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asText()));
+                || (!type.equals("String") && Set.of("0", "false", "0x0.0p0").contains(json.asString("")));
     }
 
     /** Records the old fields that are absent from the JSON of a new class. */
@@ -147,8 +147,8 @@ final class OldSchema {
     private void replaceParts(String type, JsonNode json, BiFunction<String, JsonNode, JsonNode> change) {
         if (json instanceof ObjectNode object) {
             Map<String, String> fields = classes.getOrDefault(type, Map.of());
-            object.fieldNames()
-                    .forEachRemaining(field ->
+            object.propertyNames()
+                    .forEach(field ->
                             object.set(field, change.apply(fields.getOrDefault(field, ""), object.get(field))));
         } else if (json instanceof ArrayNode array) {
             boolean isArray = type.endsWith("[]");
@@ -163,7 +163,7 @@ final class OldSchema {
 
     /** Returns the class of a value of a sealed type, or null for any other value. */
     private @Nullable String optionOf(String type, JsonNode json) {
-        String name = json.path(0).asText();
+        String name = json.path(0).asString("");
         String line = type + " " + name;
         if (!lines.contains(line)) {
             return null;
@@ -206,8 +206,8 @@ final class OldSchema {
             return shared.isEmpty() ? List.of() : List.of(pointer);
         }
         List<String> found = new ArrayList<>();
-        json.fieldNames()
-                .forEachRemaining(field -> found.addAll(sharedIn(
+        json.propertyNames()
+                .forEach(field -> found.addAll(sharedIn(
                         json.get(field),
                         pointer + "/" + field.replace("~", "~0").replace("/", "~1"))));
         for (int i = 0; json.isArray() && i < json.size(); i++) {

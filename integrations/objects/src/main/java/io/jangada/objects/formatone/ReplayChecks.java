@@ -2,7 +2,6 @@ package io.jangada.objects.formatone;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.ContainerKind;
 import io.jangada.objects.json.UnstorableException;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Detects the commands whose effect on tables and copies could differ from that on the old objects. */
 final class ReplayChecks {

@@ -3,7 +3,6 @@ package io.jangada.objects.formatone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.StateSnapshot;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
@@ -25,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Converts a snapshot, and runs its tail on the new classes by the rules of format 1. The numbers are its limits. */
 final class TailReplay {

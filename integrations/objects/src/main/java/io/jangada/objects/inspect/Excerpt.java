@@ -1,19 +1,17 @@
 package io.jangada.objects.inspect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableSet;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The schema, the fields of the state, the sizes of the tables and some rows, from one version of the data.
@@ -37,7 +35,7 @@ public record Excerpt(TableSet data, Map<String, Size> sizes) {
     }
 
     /** Returns the request for the first rows of a table, and for those with these stored keys. */
-    static byte[] request(String table, int first, List<String> keys) throws IOException {
+    static byte[] request(String table, int first, List<String> keys) {
         ObjectNode request = BindingScope.TREES.createObjectNode().put("table", table);
         keys.forEach(request.put("first", first).putArray("keys")::add);
         return BindingScope.TREES.writeValueAsBytes(request);
@@ -55,13 +53,13 @@ public record Excerpt(TableSet data, Map<String, Size> sizes) {
                 rows.addArray().add(name).add("").add(table.rows().get(""));
             }
         });
-        String name = request.path("table").asText();
+        String name = request.path("table").asString("");
         Map<String, byte[]> table = data.table(name).rows();
         List<String> named = new ArrayList<>();
-        request.path("keys").forEach(key -> named.add(key.asText()));
+        request.path("keys").forEach(key -> named.add(key.asString("")));
         Stream<String> keys = Stream.concat(
                 named.stream(),
-                table.keySet().stream().limit(request.path("first").asInt()));
+                table.keySet().stream().limit(request.path("first").asInt(0)));
         long[] total = {0};
         keys.filter(table::containsKey).forEach(key -> {
             total[0] += RowMap.costOf(key, table.get(key));
@@ -71,24 +69,20 @@ public record Excerpt(TableSet data, Map<String, Size> sizes) {
             }
             rows.addArray().add(name).add(key).add(table.get(key));
         });
-        try {
-            return BindingScope.TREES.writeValueAsBytes(reply);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return BindingScope.TREES.writeValueAsBytes(reply);
     }
 
-    static Excerpt read(JsonNode reply) throws IOException {
+    static Excerpt read(JsonNode reply) {
         Map<String, Size> sizes = new HashMap<>();
         for (JsonNode size : reply.path("sizes")) {
             sizes.put(
-                    size.get(0).asText(),
-                    new Size(size.get(1).asLong(), size.get(2).asLong()));
+                    size.get(0).asString(""),
+                    new Size(size.get(1).asLong(0), size.get(2).asLong(0)));
         }
         List<TableSet.Change> rows = new ArrayList<>();
         for (JsonNode row : reply.path("rows")) {
             rows.add(new TableSet.Change(
-                    row.get(0).asText(), row.get(1).asText(), row.get(2).binaryValue()));
+                    row.get(0).asString(""), row.get(1).asString(""), row.get(2).binaryValue()));
         }
         return new Excerpt(TableSet.EMPTY.with(rows), sizes);
     }

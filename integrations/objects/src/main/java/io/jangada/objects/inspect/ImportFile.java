@@ -3,20 +3,6 @@ package io.jangada.objects.inspect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.RequestCodec;
@@ -24,6 +10,7 @@ import io.jangada.objects.outcome.RowMap;
 import io.jangada.objects.outcome.TableSet;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +19,23 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** The rows of a file with JSON lines, all of which fit a schema. */
 record ImportFile(RowLines lines, List<Line> rows) {
-    private static final ObjectMapper STRICT = new ObjectMapper(JsonFactory.builder()
+    private static final ObjectMapper STRICT = JsonMapper.builder(BindingScope.factoryBuilder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -43,7 +43,8 @@ record ImportFile(RowLines lines, List<Line> rows) {
                             .build())
                     .build())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     record Line(int number, TableSet.Change row) {}
 
@@ -54,7 +55,8 @@ record ImportFile(RowLines lines, List<Line> rows) {
         }
         List<Line> rows = new ArrayList<>();
         Map<List<String>, Integer> seen = new HashMap<>();
-        try (JsonParser in = STRICT.createParser(Files.newInputStream(file))) {
+        try (InputStream content = Files.newInputStream(file);
+                JsonParser in = STRICT.createParser(content)) {
             int number = 0;
             try {
                 for (JsonToken start = in.nextToken(); start != null; start = in.nextToken()) {
@@ -71,14 +73,17 @@ record ImportFile(RowLines lines, List<Line> rows) {
                 }
             } catch (UnstorableException e) {
                 throw failure(file, number, e.getMessage(), e);
-            } catch (JsonProcessingException | CharConversionException e) {
+            } catch (JacksonException e) {
+                if (e instanceof JacksonIOException && !(e.getCause() instanceof CharConversionException)) {
+                    throw e;
+                }
                 // A missing brace shows only in a later line.
-                int at = in.getParsingContext().inRoot() ? in.currentLocation().getLineNr() : 0;
-                String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
-                throw failure(file, Math.max(at, number), cause + ". Write valid JSON in UTF-8", e);
+                int at = in.streamReadContext().inRoot() ? in.currentLocation().getLineNr() : 0;
+                throw failure(file, Math.max(at, number), e.getOriginalMessage() + ". Write valid JSON in UTF-8", e);
             }
-        } catch (IOException e) {
-            throw new IOException("Cannot read " + file + ": " + e.getMessage(), e);
+        } catch (IOException | JacksonException e) {
+            String cause = e instanceof JacksonException json ? json.getOriginalMessage() : e.getMessage();
+            throw new IOException("Cannot read " + file + ": " + cause, e);
         }
         if (rows.isEmpty()) {
             throw new UnstorableException("Cannot import " + file + ": it is empty. Check the command that wrote it");
@@ -92,13 +97,13 @@ record ImportFile(RowLines lines, List<Line> rows) {
     }
 
     /** Returns the changes for the version of the data that has the schema. */
-    List<TableSet.Change> changes() throws IOException {
+    List<TableSet.Change> changes() {
         List<TableSet.Change> changes = new ArrayList<>();
         for (Line line : rows) {
             TableSet.Change row = line.row;
             if (row.table().equals(TableSet.ROOT)) {
                 ObjectNode fields = (ObjectNode) BindingScope.parse(requireNonNull(row.value()), 0);
-                row = RowLines.limited(TableSet.ROOT, "", lines.state.deepCopy().<JsonNode>setAll(fields));
+                row = RowLines.limited(TableSet.ROOT, "", lines.state.deepCopy().setAll(fields));
             }
             changes.add(row);
         }
@@ -122,7 +127,7 @@ record ImportFile(RowLines lines, List<Line> rows) {
     }
 
     /** Returns the request for the leader. Unless it writes, the leader only checks the rows. */
-    byte[] request(List<Line> batch, boolean writes) throws IOException {
+    byte[] request(List<Line> batch, boolean writes) {
         ObjectNode request = STRICT.createObjectNode().put("writes", writes);
         ArrayNode list = request.put("schema", Arrays.hashCode(lines.schema)).putArray("rows");
         for (Line line : batch) {

@@ -1,6 +1,5 @@
 package io.jangada.objects.inspect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.LogPosition;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The operations of {@code jangada object} on a backup or a running group. Bad input fails with an
@@ -78,7 +78,7 @@ public abstract sealed class ObjectInspection {
     }
 
     private static String textOf(JsonNode key) {
-        return key.isObject() ? key.toString() : key.asText();
+        return key.isObject() ? key.toString() : key.asString("");
     }
 
     abstract void select(String table, int first, List<String> keys, BackupRows.Visitor visitor) throws IOException;
@@ -155,12 +155,12 @@ public abstract sealed class ObjectInspection {
         private final UnaryOperator<byte[]> member;
 
         /** @param member sends a request to a member, and returns its reply */
-        public OfGroup(UnaryOperator<byte[]> member) throws IOException {
+        public OfGroup(UnaryOperator<byte[]> member) {
             super(fetch(member, Excerpt.request("", 0, List.of())));
             this.member = member;
         }
 
-        private static Excerpt fetch(UnaryOperator<byte[]> member, byte[] request) throws IOException {
+        private static Excerpt fetch(UnaryOperator<byte[]> member, byte[] request) {
             return Excerpt.read(BindingScope.parse(member.apply(request), 0));
         }
 

@@ -2,15 +2,9 @@ package io.jangada.objects.inspect;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.ContainerKind;
 import io.jangada.objects.json.PlainScalar;
 import io.jangada.objects.json.UnstorableException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Converts the values of one line between their stored JSON and the JSON that a person writes.
@@ -43,13 +43,13 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             "SMALL_LIST", "STREAM_LIST");
 
     static boolean isTable(JsonNode type) {
-        return type.path(0).asText().equals("Table");
+        return type.path(0).asString("").equals("Table");
     }
 
     /** Returns the plain form of a stored value, with the default of each field that it lacks. */
     JsonNode plain(JsonNode type, JsonNode stored, String path) {
-        JsonNode members = classes.path(type.asText()).path("members");
-        if (type.path(0).asText().equals("Optional")) {
+        JsonNode members = classes.path(type.asString("")).path("members");
+        if (type.path(0).asString("").equals("Optional")) {
             JsonNode value = stored.size() < 2 ? NullNode.instance : plain(type.get(1), stored.get(1), path + "?");
             if (value.isNull() && stored.size() != 1) {
                 kinds.put(path, stored.isNull() ? NULL : PRESENT);
@@ -57,11 +57,11 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             return value;
         } else if (type.isArray()) {
             return stored.isArray() ? plainItems(type, stored, path) : stored;
-        } else if (stored.isArray() && members.has(stored.path(0).asText())) {
-            String option = stored.get(0).asText();
+        } else if (stored.isArray() && members.has(stored.path(0).asString(""))) {
+            String option = stored.get(0).asString("");
             return kinds.objectNode().set(option, plain(members.get(option), stored.get(1), step(path, option)));
         } else if (!stored.isObject()) {
-            PlainScalar scalar = PlainScalar.of(type.asText());
+            PlainScalar scalar = PlainScalar.of(type.asString(""));
             return scalar == null ? stored : scalar.plain(stored);
         }
         ObjectNode object = kinds.objectNode();
@@ -78,9 +78,9 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
     }
 
     private JsonNode plainItems(JsonNode type, JsonNode stored, String path) {
-        String family = type.get(0).asText();
+        String family = type.get(0).asString("");
         int first = family.equals("Array") ? 0 : 1;
-        if (first == 1 && !stored.get(0).asText().equals(family.toUpperCase(Locale.ROOT))) {
+        if (first == 1 && !stored.get(0).asString("").equals(family.toUpperCase(Locale.ROOT))) {
             kinds.set(path, stored.get(0));
         }
         ArrayNode items = kinds.arrayNode();
@@ -90,7 +90,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             }
             return items;
         }
-        boolean hasNames = PlainScalar.of(type.get(1).asText()) != null
+        boolean hasNames = PlainScalar.of(type.get(1).asString("")) != null
                 || kindOf(type.get(1)).equals("enum");
         for (int i = 1; i < stored.size(); i += 2) {
             hasNames &= !stored.get(i).isNull();
@@ -100,7 +100,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             String pair = path + "/" + items.size();
             JsonNode key = plain(type.get(1), stored.get(i), pair + "/0");
             if (hasNames) {
-                named.set(key.asText(), plain(type.get(2), stored.get(i + 1), step(path, key.asText())));
+                named.set(key.asString(""), plain(type.get(2), stored.get(i + 1), step(path, key.asString(""))));
             } else {
                 items.addArray().add(key).add(plain(type.get(2), stored.get(i + 1), pair + "/1"));
             }
@@ -110,12 +110,12 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
 
     /** Returns the stored form of a plain value. Fails with its path if it does not fit the type. */
     JsonNode stored(JsonNode type, JsonNode plain, String path) {
-        PlainScalar scalar = PlainScalar.of(type.asText());
+        PlainScalar scalar = PlainScalar.of(type.asString(""));
         if (path.length() > MAX_DEPTH
                 && path.chars().filter(each -> each == '/').count() >= MAX_DEPTH) {
             throw new UnstorableException("it is nested more than " + MAX_DEPTH + " levels deep. Divide it").in(path);
-        } else if (type.path(0).asText().equals("Optional")) {
-            String kind = kinds.path(path).asText();
+        } else if (type.path(0).asString("").equals("Optional")) {
+            String kind = kinds.path(path).asString("");
             ArrayNode optional = kinds.arrayNode().add(ContainerKind.OPTIONAL.name());
             if (!plain.isNull() || kind.equals(PRESENT)) {
                 JsonNode value = stored(type.get(1), plain, path + "?");
@@ -126,7 +126,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
             return plain;
         } else if (type.isArray()) {
             return storedItems(type, plain, path);
-        } else if (classes.has(type.asText())) {
+        } else if (classes.has(type.asString(""))) {
             return storedClass(type, plain, path);
         }
         try {
@@ -137,10 +137,10 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
     }
 
     private JsonNode storedClass(JsonNode type, JsonNode plain, String path) {
-        JsonNode members = classes.get(type.asText()).path("members");
+        JsonNode members = classes.get(type.asString("")).path("members");
         List<String> given = namesIn(plain);
         if (kindOf(type).equals("enum")) {
-            require(plain.isTextual() && members.has(plain.asText()), plain, path, "one of ", members);
+            require(plain.isString() && members.has(plain.asString("")), plain, path, "one of ", members);
             return plain;
         } else if (kindOf(type).equals("choice")) {
             boolean fits = given.size() == 1 && members.has(given.getFirst()) && plain.hasNonNull(given.getFirst());
@@ -164,23 +164,23 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
 
     /** Returns the stored form of one field of a class. */
     JsonNode storedField(JsonNode type, String field, JsonNode plain, String path) {
-        JsonNode members = classes.path(type.asText()).path("members");
+        JsonNode members = classes.path(type.asString("")).path("members");
         if (!members.has(field) || isTable(members.get(field))) {
             List<String> known = namesIn(members);
             known.removeIf(each -> isTable(members.get(each)));
-            throw new UnstorableException(type.asText() + " has no such field. Use one of " + known)
+            throw new UnstorableException(type.asString("") + " has no such field. Use one of " + known)
                     .in(step(path, field));
         }
         return stored(members.get(field), plain, step(path, field));
     }
 
     private JsonNode storedItems(JsonNode type, JsonNode plain, String path) {
-        String family = type.get(0).asText();
-        if (family.equals("Array") && type.get(1).asText().equals("byte")) {
-            require(plain.isTextual(), plain, path, "a string in Base64");
+        String family = type.get(0).asString("");
+        if (family.equals("Array") && type.get(1).asString("").equals("byte")) {
+            require(plain.isString(), plain, path, "a string in Base64");
             try {
-                return TextNode.valueOf(kinds.binaryNode(plain.binaryValue()).asText());
-            } catch (IOException e) {
+                return StringNode.valueOf(kinds.binaryNode(plain.binaryValue()).asString(""));
+            } catch (JacksonException e) {
                 throw PlainScalar.mismatch(plain, "a string in Base64", e).in(path);
             }
         }
@@ -189,7 +189,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
         require(!family.equals("Entry") || plain.size() == 2, plain, path, "an array with a key and a value");
         ArrayNode items = kinds.arrayNode();
         for (String name : namesIn(plain)) {
-            items.add(stored(type.get(1), TextNode.valueOf(name), step(path, name)));
+            items.add(stored(type.get(1), StringNode.valueOf(name), step(path, name)));
             items.add(stored(type.get(2), plain.get(name), step(path, name)));
         }
         for (int i = 0; plain.isArray() && i < plain.size(); i++) {
@@ -210,9 +210,9 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
     }
 
     private String storedKind(JsonNode type, ArrayNode items, String path) {
-        String family = type.get(0).asText();
+        String family = type.get(0).asString("");
         String usual = family.toUpperCase(Locale.ROOT);
-        String name = kinds.path(path).asText(usual);
+        String name = kinds.hasNonNull(path) ? kinds.get(path).asString("") : usual;
         boolean hasNull = items.valueStream().anyMatch(JsonNode::isNull);
         if (items.size() > type.size() - 1 || (hasNull && name.endsWith("_OF"))) {
             name = name.equals("LIST_OF") && hasNull ? "STREAM_LIST" : LARGER.getOrDefault(name, name);
@@ -231,7 +231,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
 
     /** Returns the stored form of a plain key. */
     String key(JsonNode type, JsonNode plain, String path) {
-        JsonNode members = classes.path(type.asText()).path("members");
+        JsonNode members = classes.path(type.asString("")).path("members");
         require(!plain.isNull(), plain, path, "a key without null");
         if (kindOf(type).equals("class")) {
             require(plain.isObject() && plain.size() == members.size(), plain, path, "an object with ", members);
@@ -242,15 +242,15 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
         JsonNode checked = stored(type, plain, path);
         return kindOf(type).equals("enum")
                 ? PlainScalar.keyOfEnum(checked)
-                : requireNonNull(PlainScalar.of(type.asText())).key(plain);
+                : requireNonNull(PlainScalar.of(type.asString(""))).key(plain);
     }
 
     private String kindOf(JsonNode type) {
-        return classes.path(type.asText()).path("kind").asText();
+        return classes.path(type.asString("")).path("kind").asString("");
     }
 
     private JsonNode defaultOf(JsonNode type, String field) {
-        return classes.path(type.asText()).path("defaults").path(field);
+        return classes.path(type.asString("")).path("defaults").path(field);
     }
 
     private static JsonNode partOf(JsonNode type, int position) {
@@ -263,9 +263,7 @@ record PlainForm(JsonNode classes, ObjectNode kinds) {
     }
 
     static List<String> namesIn(JsonNode object) {
-        List<String> names = new ArrayList<>();
-        object.fieldNames().forEachRemaining(names::add);
-        return names;
+        return new ArrayList<>(object.propertyNames());
     }
 
     private static void require(boolean fits, JsonNode plain, String path, String expected, JsonNode members) {

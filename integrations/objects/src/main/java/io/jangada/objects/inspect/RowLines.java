@@ -1,21 +1,21 @@
 package io.jangada.objects.inspect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.PlainScalar;
 import io.jangada.objects.json.TableKey;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.TableSet;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Converts rows to JSON lines and back, by the schema of one version of the data. Not thread-safe. */
 final class RowLines {
@@ -47,7 +47,7 @@ final class RowLines {
                 ? MissingNode.getInstance()
                 : BindingScope.parse(schema, 0).path("layouts");
         this.layout = layouts.valueStream()
-                .filter(each -> each.path("kind").asText().equals("state"))
+                .filter(each -> each.path("kind").asString("").equals("state"))
                 .findFirst()
                 .orElse(layouts);
     }
@@ -58,7 +58,7 @@ final class RowLines {
 
     private JsonNode typeOf(String field) {
         return layout.path("classes")
-                .path(layout.path("type").asText())
+                .path(layout.path("type").asString(""))
                 .path("members")
                 .path(field);
     }
@@ -70,7 +70,7 @@ final class RowLines {
     private boolean isTable(String field) {
         return hasSchema()
                 ? state.has(field) && PlainForm.isTable(typeOf(field))
-                : ANY_SIGNATURE.matcher(state.path(field).asText()).matches();
+                : ANY_SIGNATURE.matcher(state.path(field).asString("")).matches();
     }
 
     void requireTable(String name) {
@@ -80,7 +80,7 @@ final class RowLines {
     }
 
     String keyType(String table) {
-        return state.get(table).asText().substring(SIGNATURE.length());
+        return state.get(table).asString("").substring(SIGNATURE.length());
     }
 
     String rowType(String table) {
@@ -90,23 +90,25 @@ final class RowLines {
     private static String nameOf(JsonNode type) {
         List<String> parts = type.valueStream().map(RowLines::nameOf).toList();
         return parts.isEmpty()
-                ? type.asText().replaceAll("^java\\..*\\.|#\\d+$", "").replace("one of", "sealed")
+                ? type.asString("").replaceAll("^java\\..*\\.|#\\d+$", "").replace("one of", "sealed")
                 : parts.getFirst() + "<" + String.join(", ", parts.subList(1, parts.size())) + ">";
     }
 
     JsonNode plainKey(String table, String stored) {
         return keyReaders
                 .computeIfAbsent(
-                        table, any -> TableKey.jsonReader(state.get(table).asText()))
+                        table, any -> TableKey.jsonReader(state.get(table).asString("")))
                 .apply(stored);
     }
 
     /** Returns the key in an argument, which is JSON only if the keys are records. */
     JsonNode keyIn(String table, String argument) {
         try {
-            return keyType(table).startsWith("(") ? BindingScope.TREES.readTree(argument) : TextNode.valueOf(argument);
-        } catch (IOException e) {
-            throw PlainScalar.mismatch(TextNode.valueOf(argument), "a JSON object with " + keyType(table), e)
+            return keyType(table).startsWith("(")
+                    ? BindingScope.TREES.readTree(argument)
+                    : StringNode.valueOf(argument);
+        } catch (JacksonException e) {
+            throw PlainScalar.mismatch(StringNode.valueOf(argument), "a JSON object with " + keyType(table), e)
                     .in("key");
         }
     }
@@ -124,7 +126,7 @@ final class RowLines {
         return new PlainForm(layout.path("classes"), kinds);
     }
 
-    byte[] stateLine() throws IOException {
+    byte[] stateLine() {
         return line(
                 state.objectNode(),
                 "state",
@@ -132,19 +134,19 @@ final class RowLines {
                 state.deepCopy().without(tables()));
     }
 
-    byte[] rowLine(String table, String key, byte[] row) throws IOException {
+    byte[] rowLine(String table, String key, byte[] row) {
         ObjectNode line = state.objectNode().put("table", table).set("key", plainKey(table, key));
         return line(line, "row", typeOf(table).path(2), BindingScope.parse(row, 0));
     }
 
-    private byte[] line(ObjectNode line, String field, JsonNode type, JsonNode stored) throws IOException {
+    private byte[] line(ObjectNode line, String field, JsonNode type, JsonNode stored) {
         ObjectNode kinds = state.objectNode();
         line.set(hasSchema() ? field : "stored", hasSchema() ? formWith(kinds).plain(type, stored, field) : stored);
         return BindingScope.TREES.writeValueAsBytes(kinds.isEmpty() ? line : line.set("kinds", kinds));
     }
 
     /** Returns the row of a line. For the state, it has only the fields that the line names. */
-    TableSet.Change changeOf(ObjectNode line) throws IOException {
+    TableSet.Change changeOf(ObjectNode line) {
         PlainForm form = formWith(line.remove("kinds") instanceof ObjectNode kinds ? kinds : state.objectNode());
         Set<String> fields = Set.copyOf(PlainForm.namesIn(line));
         if (fields.contains("stored")) {
@@ -159,13 +161,13 @@ final class RowLines {
             throw new UnstorableException("It has the fields " + PlainForm.namesIn(line)
                     + ". Write \"table\", \"key\" and a \"row\" that is not null, or only an object in \"state\"");
         }
-        String table = line.get("table").asText();
+        String table = line.get("table").asString("");
         requireTable(table);
         String key = storedKey(table, line.get("key"));
         return limited(PREFIX + table, key, form.stored(typeOf(table).get(2), line.get("row"), "row"));
     }
 
-    static TableSet.Change limited(String table, String key, JsonNode row) throws IOException {
+    static TableSet.Change limited(String table, String key, JsonNode row) {
         byte[] bytes = BindingScope.TREES.writeValueAsBytes(row);
         if (bytes.length > BindingScope.MAX_ROW_BYTES) {
             throw new UnstorableException("The row has " + bytes.length + " bytes. Divide it into rows of at most "

@@ -1,9 +1,9 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The texts that tell a user which line makes the classes fit the data. */
 public final class Advice {
@@ -40,8 +40,8 @@ public final class Advice {
 
     /** Returns the advice for a value that does not fit its field, if no schema names its type. */
     public static String convert(String field, JsonNode stored) {
-        String text = Binding.OfScalar.isDouble(stored.asText()) ? "Double" : "String";
+        String text = Binding.OfScalar.isDouble(stored.asString("")) ? "Double" : "String";
         String other = stored.isBoolean() ? "Boolean" : "OLD_CLASS";
-        return convert("convert", field, stored.isTextual() ? text : stored.isNumber() ? "Long" : other);
+        return convert("convert", field, stored.isString() ? text : stored.isNumber() ? "Long" : other);
     }
 }

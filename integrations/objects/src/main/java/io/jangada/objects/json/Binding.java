@@ -2,11 +2,6 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
@@ -16,6 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The stored form of one declared type. Only declared types decide which classes are created. Thread-safe. */
 public abstract class Binding {
@@ -25,9 +24,9 @@ public abstract class Binding {
         this.type = type;
     }
 
-    abstract void write(Object value, BindingScope out) throws IOException;
+    abstract void write(Object value, BindingScope out);
 
-    abstract Object read(JsonNode json, BindingScope in) throws IOException;
+    abstract Object read(JsonNode json, BindingScope in);
 
     /** Returns this type as the schema has it, and adds its classes to the description. */
     abstract JsonNode describe(Description schema);
@@ -67,7 +66,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) {
             if (!shape.boxed.isInstance(value)) {
                 throw new UnstorableException(
                         "it holds a " + value.getClass().getName() + ". Store a " + shape.type.getSimpleName());
@@ -89,9 +88,9 @@ public abstract class Binding {
             } else if (shape.boxed == Integer.class && json.isInt()) {
                 return json.intValue();
             }
-            String text = json.asText();
+            String text = json.asString("");
             if (!Number.class.isAssignableFrom(shape.boxed)) {
-                require(shape.boxed == Boolean.class ? json.isBoolean() : json.isTextual());
+                require(shape.boxed == Boolean.class ? json.isBoolean() : json.isString());
                 require(shape.boxed != Character.class || text.length() == 1);
                 return shape.parse(text);
             }
@@ -114,7 +113,7 @@ public abstract class Binding {
 
         @Override
         JsonNode describe(Description schema) {
-            return TextNode.valueOf(type.getName());
+            return StringNode.valueOf(type.getName());
         }
 
         @Override
@@ -148,16 +147,16 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) {
             out.json().writeString(requireNonNull(names.get(value)));
         }
 
         @Override
         Object read(JsonNode json, BindingScope in) {
-            if (in.use == BindingScope.Use.MIGRATION && json.isTextual() && !values.containsKey(json.asText())) {
-                throw inUse(label + "." + json.asText());
+            if (in.use == BindingScope.Use.MIGRATION && json.isString() && !values.containsKey(json.asString(""))) {
+                throw inUse(label + "." + json.asString(""));
             }
-            return valueOf(json.asText());
+            return valueOf(json.asString(""));
         }
 
         @Override
@@ -184,7 +183,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) {
             if (Array.getLength(value) > 0) {
                 out.claim(value);
             }
@@ -200,8 +199,8 @@ public abstract class Binding {
         }
 
         @Override
-        Object read(JsonNode json, BindingScope in) throws IOException {
-            require(type == byte[].class ? json.isTextual() : json.isArray());
+        Object read(JsonNode json, BindingScope in) {
+            require(type == byte[].class ? json.isString() : json.isArray());
             if (type == byte[].class) {
                 return json.binaryValue();
             }
@@ -244,11 +243,9 @@ public abstract class Binding {
 
         /** Returns the name of the class in stored bytes, without reading the value. */
         public static String nameIn(byte[] json) {
-            try (JsonParser in = BindingScope.JSON.createParser(json)) {
+            try (JsonParser in = BindingScope.JSON.createParser(ObjectReadContext.empty(), json)) {
                 in.nextToken();
-                return String.valueOf(in.nextTextValue());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                return String.valueOf(in.nextStringValue());
             }
         }
 
@@ -258,7 +255,7 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) {
             String name = names.get(Bindings.classOf(value));
             if (name == null) {
                 throw new UnstorableException(
@@ -273,7 +270,7 @@ public abstract class Binding {
         @Override
         Object read(JsonNode json, BindingScope in) {
             require(json.isArray() && json.size() == 2 && !json.get(1).isNull());
-            String name = json.get(0).asText();
+            String name = json.get(0).asString("");
             Binding option = options.get(name);
             if (option == null) {
                 throw in.use == BindingScope.Use.MIGRATION ? inUse(name) : unknown("the " + kind + " " + name);
@@ -336,13 +333,13 @@ public abstract class Binding {
         }
 
         @Override
-        void write(Object value, BindingScope out) throws IOException {
+        void write(Object value, BindingScope out) {
             out.json().writeString(keys.signature());
         }
 
         @Override
         Object read(JsonNode json, BindingScope in) {
-            require(json.isTextual() && json.asText().startsWith(TableKey.SIGNATURE_START));
+            require(json.isString() && json.asString("").startsWith(TableKey.SIGNATURE_START));
             return json;
         }
 

@@ -2,13 +2,6 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.POJONode;
-import java.io.IOException;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,6 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.POJONode;
 
 /**
  * Reads and writes values that belong together, such as the rows of one transaction. It detects a mutable object that
@@ -29,8 +34,20 @@ public final class BindingScope {
     /** The largest row, and the largest size of the other fields of the state. */
     public static final int MAX_ROW_BYTES = 1 << 20;
 
-    static final JsonFactory JSON = newFactory();
-    public static final ObjectMapper TREES = new ObjectMapper(JSON);
+    /** Earlier releases accepted JSON of this depth. */
+    private static final int MAX_JSON_DEPTH = 1_000;
+
+    /** It has no limit for strings, because Jackson also applies that to the Base64 of a byte array. */
+    static final JsonFactory JSON = factoryBuilder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(MAX_JSON_DEPTH)
+                    .build())
+            .build();
+
+    public static final ObjectMapper TREES = JsonMapper.builder(JSON)
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private static final int MAX_DEPTH = 100;
 
@@ -100,16 +117,14 @@ public final class BindingScope {
         return value;
     }
 
-    /** Returns a factory without a limit for strings, which Jackson 2.23 also applies to the Base64 of a byte array. */
-    private static JsonFactory newFactory() {
-        try {
-            return new JsonFactory()
-                    .setStreamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .build());
-        } catch (LinkageError e) {
-            return new JsonFactory(); // Jackson 2.14 has no limits.
-        }
+    /** Returns the settings that write the same bytes as earlier releases. Members compare digests of these bytes. */
+    public static JsonFactoryBuilder factoryBuilder() {
+        return JsonFactory.builder()
+                .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                .rootValueSeparator("")
+                .streamWriteConstraints(StreamWriteConstraints.builder()
+                        .maxNestingDepth(MAX_JSON_DEPTH)
+                        .build());
     }
 
     private static UnstorableException tooDeep() {
@@ -121,7 +136,7 @@ public final class BindingScope {
     public static JsonNode parse(byte[] bytes, int offset) {
         try {
             return JsonStreams.parse(bytes, offset);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new UnstorableException("the bytes are no JSON. Send them with Replicated or ReplicatedClient", e);
         }
     }
@@ -135,7 +150,7 @@ public final class BindingScope {
             return streams.written();
         } catch (UnstorableException e) {
             throw e.in(path);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new UnstorableException("writing it throws " + e, e).in(path);
         }
     }
@@ -152,7 +167,7 @@ public final class BindingScope {
             return value.isNull() ? null : binding.read(value, this);
         } catch (UnstorableException e) {
             throw e.in(path);
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw new UnstorableException("reading it throws " + e + ". Use the release and the Java that wrote it", e)
                     .in(path);
         } finally {
@@ -173,7 +188,7 @@ public final class BindingScope {
         }
     }
 
-    void writePart(Binding binding, @Nullable Object value, String step) throws IOException {
+    void writePart(Binding binding, @Nullable Object value, String step) {
         try {
             if (++depth > MAX_DEPTH) {
                 throw tooDeep();
@@ -220,7 +235,7 @@ public final class BindingScope {
     }
 
     /** Writes the unknown fields with which this very object was read. */
-    void writeUnknown(FieldsBinding owner, Object value) throws IOException {
+    void writeUnknown(FieldsBinding owner, Object value) {
         if (unknown.isEmpty()) {
             return;
         }
@@ -228,8 +243,8 @@ public final class BindingScope {
         if (kept != null) {
             kept.written = true;
             for (Map.Entry<String, JsonNode> field : kept.fields.entrySet()) {
-                json().writeFieldName(field.getKey());
-                TREES.writeTree(json(), field.getValue());
+                json().writeName(field.getKey());
+                TREES.writeValue(json(), field.getValue());
             }
         } else {
             families = families.isEmpty() ? new IdentityHashMap<>() : families;
@@ -262,9 +277,9 @@ public final class BindingScope {
     /** Returns whether this is null, 0, false or an empty collection. */
     static boolean isEmpty(JsonNode value) {
         return value.isNull()
-                || (value.isBoolean() && !value.asBoolean())
-                || (value.isNumber() && value.asText().equals("0"))
-                || value.asText().equals("0x0.0p0")
+                || (value.isBoolean() && !value.booleanValue())
+                || (value.isNumber() && value.asString("").equals("0"))
+                || value.asString("").equals("0x0.0p0")
                 || ContainerBinding.isEmpty(value);
     }
 }

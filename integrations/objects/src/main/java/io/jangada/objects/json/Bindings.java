@@ -1,8 +1,5 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -22,10 +19,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.type.ResolvedRecursiveType;
+import tools.jackson.databind.type.TypeFactory;
 
 /** Derives the bindings of declared types. It continues after a problem, to report all at once. Not thread-safe. */
 public final class Bindings {
-    private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+    private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
     private static final List<Class<?>> CONTAINERS =
             List.of(Map.class, Collection.class, Optional.class, Map.Entry.class);
 

@@ -1,8 +1,5 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.POJONode;
 
 /**
  * A collection, map or {@code Optional}, stored as {@code ["KIND", items...]} in the order of its iteration. Hash
@@ -77,7 +76,7 @@ final class ContainerBinding extends Binding {
     static boolean isEmpty(JsonNode json) {
         return json.isArray()
                 && json.size() == 1
-                && KINDS.contains(json.get(0).asText().replace(FROZEN, ""));
+                && KINDS.contains(json.get(0).asString("").replace(FROZEN, ""));
     }
 
     @Override
@@ -120,12 +119,12 @@ final class ContainerBinding extends Binding {
     }
 
     @Override
-    void write(Object value, BindingScope out) throws IOException {
+    void write(Object value, BindingScope out) {
         write(value, false, out);
     }
 
     /** @param refilled whether an initializer creates this collection for each copy, with its comparator */
-    void write(Object value, boolean refilled, BindingScope out) throws IOException {
+    void write(Object value, boolean refilled, BindingScope out) {
         ContainerKind kind = ContainerKind.of(value);
         Traits traits = TRAITS.get(value.getClass());
         boolean isEnumKind = kind == ContainerKind.ENUM_SET || kind == ContainerKind.ENUM_MAP;
@@ -193,7 +192,7 @@ final class ContainerBinding extends Binding {
     @Override
     Object read(JsonNode json, BindingScope in) {
         List<?> items = readItems(json, in);
-        String tag = json.get(0).asText();
+        String tag = json.get(0).asString("");
         ContainerKind kind = kindOf(json);
         Object value = (fits(kind) ? kind : usual).create(items, parts.get(0).type);
         requireAll(value, items);
@@ -244,7 +243,7 @@ final class ContainerBinding extends Binding {
     }
 
     private static ContainerKind kindOf(JsonNode json) {
-        return ContainerKind.valueOf(json.get(0).asText().replace(FROZEN, ""));
+        return ContainerKind.valueOf(json.get(0).asString("").replace(FROZEN, ""));
     }
 
     private List<?> readItems(JsonNode json, BindingScope in) {

@@ -1,9 +1,8 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.Iterator;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** The values of the fields that a stored object lacks, because they were added later. Immutable. */
 public record Defaults(Map<Object, JsonNode> byClass) {
@@ -15,13 +14,9 @@ public record Defaults(Map<Object, JsonNode> byClass) {
         return other == this
                 || other.byClass.entrySet().stream().allMatch(owner -> {
                     JsonNode own = byClass.getOrDefault(owner.getKey(), MissingNode.getInstance());
-                    for (Iterator<String> fields = owner.getValue().fieldNames(); fields.hasNext(); ) {
-                        String field = fields.next();
-                        if (!owner.getValue().get(field).equals(own.get(field))) {
-                            return false;
-                        }
-                    }
-                    return true;
+                    return owner.getValue()
+                            .propertyStream()
+                            .allMatch(field -> field.getValue().equals(own.get(field.getKey())));
                 });
     }
 

@@ -1,18 +1,17 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Describes a type and all its classes in the JSON of the schema. docs/internals/formats/transactions.md has it. */
 public final class Description {
@@ -38,14 +37,15 @@ public final class Description {
             ids.put(identity, id);
             ObjectNode target = classes.putObject(id).put("kind", kind);
             if (identity instanceof FieldsBinding fields) {
-                fields.superclasses.forEach(each -> target.withArray("extends").add(each));
+                fields.superclasses.forEach(
+                        each -> target.withArrayProperty("extends").add(each));
                 if (fields.type.getTypeParameters().length > 0) {
                     target.put("generic", true);
                 }
             }
             members.accept(target.putObject("members"));
         }
-        return TextNode.valueOf(id);
+        return StringNode.valueOf(id);
     }
 
     JsonNode container(String family, List<Binding> parts) {
@@ -74,10 +74,9 @@ public final class Description {
                 onUnstorable.accept(e);
             }
             JsonNode earlier = target.replace("defaults", values);
-            for (Iterator<String> names = values.fieldNames(); earlier != null && names.hasNext(); ) {
-                String name = names.next();
-                if (!values.get(name).equals(earlier.get(name))) {
-                    names.remove();
+            for (String name : List.copyOf(values.propertyNames())) {
+                if (earlier != null && !values.get(name).equals(earlier.get(name))) {
+                    values.remove(name);
                 }
             }
         });

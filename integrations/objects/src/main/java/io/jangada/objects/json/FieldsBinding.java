@@ -2,21 +2,19 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A record or class, stored as a JSON object with its fields in the order of their names.
@@ -152,7 +150,7 @@ final class FieldsBinding extends Binding {
     }
 
     @Override
-    void write(Object value, BindingScope out) throws IOException {
+    void write(Object value, BindingScope out) {
         if (value.getClass() != type) {
             throw new UnstorableException("it holds a " + value.getClass().getName() + ", which would be restored as a "
                     + name + ". Declare " + type.getSimpleName() + " sealed, with its subclasses");
@@ -161,7 +159,7 @@ final class FieldsBinding extends Binding {
         }
         out.json().writeStartObject();
         for (Part part : inOrder) {
-            out.json().writeFieldName(part.name);
+            out.json().writeName(part.name);
             if (part.binding instanceof OfTable table) {
                 table.write(value, out);
                 continue;
@@ -201,8 +199,7 @@ final class FieldsBinding extends Binding {
 
     private Map<String, JsonNode> unknownIn(JsonNode json, BindingScope in) {
         Map<String, JsonNode> unknown = new LinkedHashMap<>();
-        for (Iterator<String> fields = json.fieldNames(); fields.hasNext(); ) {
-            String field = fields.next();
+        for (String field : json.propertyNames()) {
             if (!parts.containsKey(field)) {
                 if (in.use == BindingScope.Use.COMMAND && !BindingScope.isEmpty(json.get(field))) {
                     throw unknownField(field, "it has a value in ");

@@ -1,18 +1,19 @@
 package io.jangada.objects.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.async.ByteArrayFeeder;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.async.ByteArrayFeeder;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A parser and a generator for a sequence of values. Creating them costs several times as much as a small value, so
@@ -52,17 +53,17 @@ final class JsonStreams {
         }
     }
 
-    private JsonStreams() throws IOException {
-        generator = BindingScope.JSON.createGenerator(output).setRootValueSeparator(null);
-        parser = BindingScope.JSON.createNonBlockingByteArrayParser();
-        input = (ByteArrayFeeder) parser.getNonBlockingInputFeeder();
+    private JsonStreams() {
+        generator = BindingScope.JSON.createGenerator(ObjectWriteContext.empty(), output);
+        parser = BindingScope.JSON.createNonBlockingByteArrayParser(ObjectReadContext.empty());
+        input = (ByteArrayFeeder) parser.nonBlockingInputFeeder();
     }
 
     private static int slot() {
         return (int) (Thread.currentThread().threadId() % UNUSED.length());
     }
 
-    private static JsonStreams take() throws IOException {
+    private static JsonStreams take() {
         JsonStreams unused = UNUSED.getAndSet(slot(), null);
         return unused == null ? new JsonStreams() : unused;
     }
@@ -75,14 +76,14 @@ final class JsonStreams {
     }
 
     /** Returns streams whose generator accepts one value of this size. */
-    static JsonStreams toWrite(int maxBytes) throws IOException {
+    static JsonStreams toWrite(int maxBytes) {
         JsonStreams streams = take();
         streams.output.maxBytes = maxBytes;
         return streams;
     }
 
     /** Returns the value that the generator has got, and releases these streams. */
-    byte[] written() throws IOException {
+    byte[] written() {
         generator.flush();
         byte[] bytes = output.toByteArray();
         output.reset();
@@ -91,7 +92,7 @@ final class JsonStreams {
     }
 
     /** Returns the first value in the bytes from this offset. */
-    static JsonNode parse(byte[] bytes, int offset) throws IOException {
+    static JsonNode parse(byte[] bytes, int offset) {
         if (bytes.length - offset > MAX_FED_BYTES) {
             return BindingScope.TREES.readTree(bytes, offset, bytes.length - offset);
         }
@@ -108,7 +109,7 @@ final class JsonStreams {
         return value;
     }
 
-    private JsonToken nextToken() throws IOException {
+    private JsonToken nextToken() {
         JsonToken token = parser.nextToken();
         if (token == JsonToken.NOT_AVAILABLE && !hasEnded) {
             hasEnded = true;
@@ -118,7 +119,7 @@ final class JsonStreams {
         return token;
     }
 
-    private JsonNode valueAt(JsonToken token) throws IOException {
+    private JsonNode valueAt(JsonToken token) {
         return switch (token) {
             case START_OBJECT -> {
                 ObjectNode object = new ObjectNode(NODES, new LinkedHashMap<>(4));
@@ -134,7 +135,7 @@ final class JsonStreams {
                 }
                 yield array;
             }
-            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT ->
                 switch (parser.getNumberType()) {
                     case INT -> NODES.numberNode(parser.getIntValue());
@@ -144,7 +145,7 @@ final class JsonStreams {
             case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(token == JsonToken.VALUE_TRUE);
             case VALUE_NULL -> NODES.nullNode();
-            default -> throw new JsonParseException(parser, "The value is incomplete");
+            default -> throw new StreamReadException(parser, "The value is incomplete");
         };
     }
 }

@@ -2,18 +2,18 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.FloatNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.DoubleNode;
+import tools.jackson.databind.node.FloatNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Converts a simple value between its stored JSON and the JSON that a person writes. Thread-safe. */
 public final class PlainScalar {
@@ -51,15 +51,15 @@ public final class PlainScalar {
 
     /** Returns the plain form. A number stays a string only if a JSON number cannot hold it. */
     public JsonNode plain(JsonNode stored) {
-        String text = stored.asText();
-        if (!isNumber || !stored.isTextual() || text.length() > MAX_NUMBER_CHARS) {
+        String text = stored.asString("");
+        if (!isNumber || !stored.isString() || text.length() > MAX_NUMBER_CHARS) {
             return stored;
         } else if (!Binding.OfScalar.isDouble(text)) {
             return DecimalNode.valueOf(new BigDecimal(text));
         }
         double value = Double.parseDouble(text);
         if (!Double.isFinite(value) || Double.compare(value, -0.0) == 0) {
-            return TextNode.valueOf(Double.toString(value));
+            return StringNode.valueOf(Double.toString(value));
         }
         return shape.boxed == Float.class ? FloatNode.valueOf((float) value) : DoubleNode.valueOf(value);
     }
@@ -72,7 +72,7 @@ public final class PlainScalar {
         } else if (value instanceof Boolean flag) {
             return BooleanNode.valueOf(flag);
         }
-        return TextNode.valueOf(isBinary ? Double.toHexString(((Number) value).doubleValue()) : value.toString());
+        return StringNode.valueOf(isBinary ? Double.toHexString(((Number) value).doubleValue()) : value.toString());
     }
 
     /** Returns the stored form of a key, or of one of its components. */
@@ -87,12 +87,12 @@ public final class PlainScalar {
 
     /** Accepts numbers and booleans in quotes too, because the keys of a JSON object are strings. */
     private Object parse(JsonNode plain) {
-        String text = plain.asText();
+        String text = plain.asString("");
         boolean isWhole = isNumber && !isBinary && shape.boxed != BigDecimal.class && text.endsWith(".0");
         boolean isFlag = shape.boxed == Boolean.class;
         RuntimeException cause = null;
         try {
-            if (plain.isTextual() || (isNumber ? plain.isNumber() : plain.isBoolean() && isFlag)) {
+            if (plain.isString() || (isNumber ? plain.isNumber() : plain.isBoolean() && isFlag)) {
                 Object value = shape.parse(isWhole ? text.substring(0, text.length() - 2) : text);
                 boolean mustBeSame = isFlag || value instanceof Character;
                 boolean overflows =

@@ -2,9 +2,6 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -28,6 +25,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Converts the keys of a table to strings that have the same order, so that members sort rows without the classes of
@@ -191,7 +191,7 @@ public final class TableKey {
                             .orElseThrow();
             return simple.reader.andThen(key -> key instanceof Long || key instanceof Boolean
                     ? BindingScope.TREES.valueToTree(key)
-                    : TextNode.valueOf(key.toString()));
+                    : StringNode.valueOf(key.toString()));
         }
         Map<String, Function<CharBuffer, JsonNode>> parts = new LinkedHashMap<>();
         for (String name = tokens.nextToken(); !name.equals(")"); name = tokens.nextToken()) {

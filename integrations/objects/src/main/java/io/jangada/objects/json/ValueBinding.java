@@ -2,12 +2,11 @@ package io.jangada.objects.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** A class that a pair of functions of the user converts to a string and back. Each conversion is checked. */
 public final class ValueBinding<T> extends Binding {
@@ -41,7 +40,7 @@ public final class ValueBinding<T> extends Binding {
     }
 
     @Override
-    void write(Object value, BindingScope out) throws IOException {
+    void write(Object value, BindingScope out) {
         String text = textOf(declared.cast(value));
         if (!value.equals(valueOf(text))) {
             throw failure(
@@ -54,8 +53,8 @@ public final class ValueBinding<T> extends Binding {
 
     @Override
     Object read(JsonNode json, BindingScope in) {
-        require(json.isTextual());
-        return valueOf(json.asText());
+        require(json.isString());
+        return valueOf(json.asString(""));
     }
 
     private String textOf(T value) {
@@ -102,6 +101,6 @@ public final class ValueBinding<T> extends Binding {
 
     @Override
     JsonNode describe(Description schema) {
-        return TextNode.valueOf(String.class.getName());
+        return StringNode.valueOf(String.class.getName());
     }
 }

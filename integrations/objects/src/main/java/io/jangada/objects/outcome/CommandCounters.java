@@ -1,6 +1,5 @@
 package io.jangada.objects.outcome;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.StringNode;
 
 /** Counts the runs, the failures and the time of each registered class of commands. Thread-safe. */
 public final class CommandCounters {
@@ -43,7 +43,7 @@ public final class CommandCounters {
         byName.put(UNREGISTERED, unregistered);
         for (String name : names) {
             byJson.put(
-                    nameAt(TimerRows.bytesOf(TextNode.valueOf(name)), 1),
+                    nameAt(TimerRows.bytesOf(StringNode.valueOf(name)), 1),
                     byName.computeIfAbsent(name, any -> new Counter()));
         }
     }

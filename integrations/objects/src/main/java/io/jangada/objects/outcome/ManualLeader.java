@@ -2,8 +2,6 @@ package io.jangada.objects.outcome;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.jangada.api.Leadership;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.core.config.Limits;
@@ -23,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * A {@link TransactionRunner} and its state machine without a node, for tests. All work runs in the calling thread, and
@@ -181,11 +181,11 @@ public final class ManualLeader {
             for (TableSet.Change change : outcome.changes()) {
                 if (ranScheduled
                         && change.table().equals(TimerRows.BY_NAME)
-                        && noteOf(change.value(), TimerRows.FAILURES).asLong()
+                        && noteOf(change.value(), TimerRows.FAILURES).asLong(0)
                                 > noteOf(timers.rows().get(change.key()), TimerRows.FAILURES)
-                                        .asLong()) {
+                                        .asLong(0)) {
                     failures.add("The scheduled command \"" + change.key() + "\" has failed. "
-                            + noteOf(change.value(), TimerRows.ERROR).asText("The log has its error"));
+                            + noteOf(change.value(), TimerRows.ERROR).asString("The log has its error"));
                 }
             }
             timers = machine.version().data().table(TimerRows.BY_NAME);

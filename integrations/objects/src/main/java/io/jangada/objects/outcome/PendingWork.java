@@ -2,7 +2,6 @@ package io.jangada.objects.outcome;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.outcome.CommandEffect.Harm;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A command that the leader has to run: an open request, a timer that is due, or the expiry of keys. */
 final class PendingWork {
@@ -135,7 +135,7 @@ final class PendingWork {
     /** Returns the request with one more failure. No limit may reject it, so it omits an error that may not fit. */
     private byte[] noting(String error, CommandEffect effect, TableSet data) {
         ObjectNode notes = TimerRows.notesOf(row);
-        notes.put(TimerRows.FAILURES, notes.path(TimerRows.FAILURES).asLong() + 1);
+        notes.put(TimerRows.FAILURES, notes.path(TimerRows.FAILURES).asLong(0) + 1);
         // The runner reports an outcome that is too large in this way, also the one that postpones a timer.
         boolean mayFillEntry = effect.harm == Harm.MAY_STALL && row.length > LARGE_ROW_BYTES;
         if (mayFillEntry || isFull(data)) {

@@ -1,15 +1,13 @@
 package io.jangada.objects.outcome;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Stores scheduled commands in two tables: one by name, and an index by time.
@@ -91,11 +89,7 @@ public final class TimerRows {
 
     /** Returns JSON as one line. Unlike {@code toString}, it keeps unpaired surrogates. */
     public static byte[] bytesOf(JsonNode json) {
-        try {
-            return BindingScope.TREES.writeValueAsBytes(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return BindingScope.TREES.writeValueAsBytes(json);
     }
 
     /** Returns a copy of the notes in a row or in its request. */

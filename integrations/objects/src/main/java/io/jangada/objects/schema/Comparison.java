@@ -2,8 +2,6 @@ package io.jangada.objects.schema;
 
 import static io.jangada.objects.schema.Layout.nameOf;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Advice;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The differences between a stored layout and that of a release. It pairs the classes by the fields that hold them. */
 final class Comparison {
@@ -49,10 +49,11 @@ final class Comparison {
         this.migrates = migrates;
         this.toStore = own.withoutDefaults();
         this.toRead = own.copy();
-        String state = stored.type().asText();
-        if (own.key().equals(Layout.STATE) && !own.type().asText().equals(state)) {
+        String state = stored.type().asString("");
+        if (own.key().equals(Layout.STATE) && !own.type().asString("").equals(state)) {
             conflicts.add("the data belongs to the class " + state + ", not to "
-                    + own.type().asText() + ". Check the folder. If you have renamed the class, give it @StoredName(\""
+                    + own.type().asString("")
+                    + ". Check the folder. If you have renamed the class, give it @StoredName(\""
                     + state + "\")");
         } else {
             boolean _ = fits(stored.type(), own.type(), false);
@@ -67,8 +68,8 @@ final class Comparison {
             return from.path(0).equals(to.path(0))
                     && IntStream.range(1, from.size()).allMatch(i -> fits(from.get(i), to.get(i), false));
         }
-        String id = from.asText();
-        String ownId = to.asText();
+        String id = from.asString("");
+        String ownId = to.asString("");
         String kind = stored.kindOf(id);
         if (!kind.equals(own.kindOf(ownId))) {
             return false;
@@ -165,10 +166,11 @@ final class Comparison {
             conflicts.add("a step cannot compute the table " + field + ". Add the table without a step, and put its"
                     + " rows with a command");
         } else if (!fits(from, to, isKey)) {
-            String old = stored.classes().has(from.asText()) ? "OLD_CLASS" : simpleName(from.asText());
+            String old = stored.classes().has(from.asString("")) ? "OLD_CLASS" : simpleName(from.asString(""));
             String advice = from.isArray()
                     ? "Rename it, fill the new field from it, and drop it, in one migration"
-                    : Advice.convert(method, field, stored.kindOf(from.asText()).equals("enum") ? "String" : old);
+                    : Advice.convert(
+                            method, field, stored.kindOf(from.asString("")).equals("enum") ? "String" : old);
             (narrows ? lacking : conflicts)
                     .add("the data has " + (method.equals("convert") ? "" : "the keys of ") + field + " as "
                             + textOf(stored, from) + ", and this release as " + textOf(own, to) + ". " + advice);
@@ -197,8 +199,10 @@ final class Comparison {
         return type.isArray()
                 ? IntStream.range(1, type.size())
                         .mapToObj(i -> textOf(layout, type.get(i)))
-                        .collect(Collectors.joining(", ", type.get(0).asText() + "<", ">"))
-                : type.asText().replaceFirst("^java\\.\\w+\\.", "")
-                        + (layout.classes().has(type.asText()) ? Layout.namesIn(layout.members(type.asText())) : "");
+                        .collect(Collectors.joining(", ", type.get(0).asString("") + "<", ">"))
+                : type.asString("").replaceFirst("^java\\.\\w+\\.", "")
+                        + (layout.classes().has(type.asString(""))
+                                ? Layout.namesIn(layout.members(type.asString("")))
+                                : "");
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.objects.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.objects.json.Defaults;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The result of comparing a release with a stored schema. Immutable.
@@ -133,11 +133,11 @@ public final class Fit {
 
     /** Returns the defaults for the JSON of an event. */
     public Defaults ofEvent(JsonNode event) {
-        return defaults.getOrDefault(Layout.EVENT + " " + event.path(0).asText(), Defaults.NONE);
+        return defaults.getOrDefault(Layout.EVENT + " " + event.path(0).asString(""), Defaults.NONE);
     }
 
     /** Returns the defaults for the JSON of a scheduled command. */
     public Defaults ofCommand(JsonNode command) {
-        return defaults.getOrDefault(Layout.COMMAND + " " + command.path(0).asText(), Defaults.NONE);
+        return defaults.getOrDefault(Layout.COMMAND + " " + command.path(0).asString(""), Defaults.NONE);
     }
 }

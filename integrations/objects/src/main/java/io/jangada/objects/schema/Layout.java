@@ -1,15 +1,15 @@
 package io.jangada.objects.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.BindingScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The classes of the state, of one event or of one command, as a {@link io.jangada.objects.json.Description} writes
@@ -22,7 +22,7 @@ record Layout(ObjectNode json) {
     static final String COMMAND = "command";
 
     /** The type of a value that a step of a migration computes, or that data without a schema has. */
-    static final JsonNode ANY = TextNode.valueOf("");
+    static final JsonNode ANY = StringNode.valueOf("");
 
     /** The layout of a class that neither the schema nor the release has. */
     static final Layout NONE =
@@ -48,7 +48,7 @@ record Layout(ObjectNode json) {
 
     /** Returns {@code class}, {@code enum} or {@code choice}, or an empty string if there is no such class. */
     String kindOf(String id) {
-        return classes().path(id).path("kind").asText();
+        return classes().path(id).path("kind").asString("");
     }
 
     /** Returns the stored name in an id. Classes can share it, and a generic class has an id for each use. */
@@ -72,47 +72,45 @@ record Layout(ObjectNode json) {
 
     /** Returns {@code state}, or the kind and the name of the event or command. */
     String key() {
-        String kind = json.path("kind").asText();
-        return kind.equals(STATE) ? kind : kind + " " + String.join("", namesIn(members(type().asText())));
+        String kind = json.path("kind").asString("");
+        return kind.equals(STATE) ? kind : kind + " " + String.join("", namesIn(members(type().asString(""))));
     }
 
     boolean isCommand() {
-        return json.path("kind").asText().equals(COMMAND);
+        return json.path("kind").asString("").equals(COMMAND);
     }
 
     static List<String> namesIn(JsonNode object) {
-        List<String> names = new ArrayList<>();
-        object.fieldNames().forEachRemaining(names::add);
-        return names;
+        return new ArrayList<>(object.propertyNames());
     }
 
     static boolean isTable(JsonNode type) {
-        return type.path(0).asText().equals("Table");
+        return type.path(0).asString("").equals("Table");
     }
 
     /** Returns whether a value of a type can contain an object of the class with this name. */
     boolean reaches(JsonNode type, String name, Set<String> visited) {
-        JsonNode parts = type.isArray() || !visited.add(type.asText()) ? type : members(type.asText());
-        return nameOf(type.asText()).equals(name)
+        JsonNode parts = type.isArray() || !visited.add(type.asString("")) ? type : members(type.asString(""));
+        return nameOf(type.asString("")).equals(name)
                 || StreamSupport.stream(parts.spliterator(), false).anyMatch(part -> reaches(part, name, visited));
     }
 
     /** Replaces each value of a class in a stored value, the inner ones first. It skips the results of steps. */
     JsonNode map(JsonNode type, JsonNode value, BiFunction<String, JsonNode, JsonNode> action) {
         if (type.isArray() && value instanceof ArrayNode items) {
-            int first = type.get(0).asText().equals("Array") ? 0 : 1;
+            int first = type.get(0).asString("").equals("Array") ? 0 : 1;
             for (int i = first; i < items.size(); i++) {
                 items.set(i, map(type.get(1 + (i - first) % (type.size() - 1)), items.get(i), action));
             }
-        } else if (classes().has(type.asText()) && !value.isNull() && !value.isPojo()) {
-            ObjectNode members = members(type.asText());
+        } else if (classes().has(type.asString("")) && !value.isNull() && !value.isPojo()) {
+            ObjectNode members = members(type.asString(""));
             if (value instanceof ArrayNode option && option.size() == 2) {
-                option.set(1, map(members.path(option.get(0).asText()), option.get(1), action));
+                option.set(1, map(members.path(option.get(0).asString("")), option.get(1), action));
             }
             for (String field : namesIn(value)) {
                 ((ObjectNode) value).set(field, map(members.path(field), value.get(field), action));
             }
-            return action.apply(type.asText(), value);
+            return action.apply(type.asString(""), value);
         }
         return value;
     }
@@ -147,7 +145,7 @@ record Layout(ObjectNode json) {
         for (int i = 1; i < type.size(); i++) {
             ((ArrayNode) type).set(i, renamed(type.get(i), id, name));
         }
-        return type.asText().equals(id) ? TextNode.valueOf(name) : type;
+        return type.asString("").equals(id) ? StringNode.valueOf(name) : type;
     }
 
     static void move(ObjectNode object, String from, String to) {

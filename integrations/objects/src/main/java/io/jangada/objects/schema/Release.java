@@ -2,7 +2,6 @@ package io.jangada.objects.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.index.IndexCache;
 import io.jangada.objects.index.IndexRule;
 import io.jangada.objects.json.Binding;
@@ -13,7 +12,6 @@ import io.jangada.objects.json.Description;
 import io.jangada.objects.json.UnstorableException;
 import io.jangada.objects.outcome.ObjectVersion;
 import io.jangada.objects.outcome.TableSet;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The classes and migrations of one release, and their {@link Fit} to each version of the data. Thread-safe. */
 public final class Release {
@@ -75,7 +74,7 @@ public final class Release {
             all.forEach(each -> each.evaluateDefaults(each == state ? e -> bindings.report(e.getMessage()) : e -> {}));
         }
         Layout root = new Layout(state.json);
-        ((ObjectNode) root.defaults(root.type().asText())).remove(varyingTables);
+        ((ObjectNode) root.defaults(root.type().asString(""))).remove(varyingTables);
         declared.forEach((field, value) -> {
             if (all.stream().filter(each -> each.declare(field, value)).toList().isEmpty()) {
                 bindings.report(field + ": added names no stored field. Correct the name, or remove the call");
@@ -265,7 +264,7 @@ public final class Release {
             // An editor can have added a byte order mark, which only this parser accepts.
             read = Schema.read(SchemaOffer.bytesOf(BindingScope.TREES.readTree(file)));
             Layout _ = requireNonNull(read.layouts().get(Layout.STATE));
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw new UnstorableException("the file is no schema. Create it with ObjectSchema.write", e);
         }
         Schema earlier = Schema.of(read.layouts().values(), read.migrations());

@@ -2,8 +2,6 @@ package io.jangada.objects.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.Advice;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
@@ -38,6 +36,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Passes one version of the data through the pending migrations, and then through the classes of the release. So each
@@ -189,7 +189,7 @@ final class Rewrite {
     private String keyAdvice(Binding.OfTable table) {
         String state = requireNonNull(release.schema.layouts().get(Layout.STATE))
                 .type()
-                .asText();
+                .asString("");
         return Advice.convert("convertKeys", state + "." + table.name, "OLD_KEY");
     }
 
@@ -216,7 +216,7 @@ final class Rewrite {
             JsonNode fields = BindingScope.parse(root, 0);
             for (String name : Layout.namesIn(fields)) {
                 if (!data.table("." + name).rows().isEmpty()) {
-                    addTable(name, fields.get(name).asText(), parts);
+                    addTable(name, fields.get(name).asString(""), parts);
                 }
             }
         }
@@ -265,14 +265,14 @@ final class Rewrite {
     private Plan plan(Layout first, String name) {
         boolean isTable = first.key().equals(Layout.STATE) && !name.isEmpty();
         List<UnaryOperator<JsonNode>> operations = new ArrayList<>();
-        JsonNode firstType = isTable ? first.members(first.type().asText()).path(name) : first.type();
+        JsonNode firstType = isTable ? first.members(first.type().asString("")).path(name) : first.type();
         operations.add(value -> first.complete(firstType, value));
         Layout layout = first;
         String current = name;
         for (Step step : steps) {
             Layout before = layout;
-            String prefix = isTable ? before.type().asText() + "." : "";
-            JsonNode type = isTable ? before.members(before.type().asText()).path(current) : before.type();
+            String prefix = isTable ? before.type().asString("") + "." : "";
+            JsonNode type = isTable ? before.members(before.type().asString("")).path(current) : before.type();
             if (isTable && step.subject().equals(prefix + current)) {
                 operations.add(row -> step.applyToRow(type, row));
             } else {
@@ -337,11 +337,11 @@ final class Rewrite {
                 .filter(each -> each.name.equals(plan.name))
                 .findAny()
                 .orElse(null);
-        JsonNode keyType = state.members(state.type().asText()).path(name).path(1);
+        JsonNode keyType = state.members(state.type().asString("")).path(name).path(1);
         boolean keepsKeys = target != null
                 && target.name.equals(name)
                 && target.keys.signature().equals(signature)
-                && !state.classes().has(keyType.asText())
+                && !state.classes().has(keyType.asString(""))
                 && steps.stream().noneMatch(step -> step.kind() == Step.Kind.CONVERT_KEYS);
         growth -= rows.bytes();
         if (!keepsKeys) {
@@ -383,7 +383,7 @@ final class Rewrite {
         } catch (UnstorableException e) {
             String state = requireNonNull(release.schema.layouts().get(Layout.STATE))
                     .type()
-                    .asText();
+                    .asString("");
             throw json.isPojo() ? e : e.orAdvise(Advice.convert(state + "." + table.name, json));
         }
     }

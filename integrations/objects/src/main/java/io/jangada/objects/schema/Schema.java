@@ -2,8 +2,6 @@ package io.jangada.objects.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.TableSet;
 import java.util.ArrayList;
@@ -16,6 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The layouts and the migrations of the data or of one release. Immutable.
@@ -71,10 +71,10 @@ record Schema(Map<String, Layout> layouts, Map<String, Run> migrations, Set<Stri
         for (String name : Layout.namesIn(json.path("migrations"))) {
             JsonNode run = json.path("migrations").get(name);
             List<String> steps = new ArrayList<>();
-            run.path("steps").forEach(step -> steps.add(step.asText()));
-            schema.migrations.put(name, new Run(steps, run.path("backup").asText()));
+            run.path("steps").forEach(step -> steps.add(step.asString("")));
+            schema.migrations.put(name, new Run(steps, run.path("backup").asString("")));
         }
-        json.path("known").forEach(checksum -> schema.known.add(checksum.asText()));
+        json.path("known").forEach(checksum -> schema.known.add(checksum.asString("")));
         return schema;
     }
 

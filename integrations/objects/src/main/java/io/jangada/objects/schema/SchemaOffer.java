@@ -3,17 +3,15 @@ package io.jangada.objects.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.TableSet;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The additions of a follower, which a leader without its classes stores: the schema, and the rows of new tables. */
 public final class SchemaOffer {
@@ -33,11 +31,7 @@ public final class SchemaOffer {
 
     /** Unlike {@code toString}, this keeps a lone surrogate. */
     static byte[] bytesOf(JsonNode json) {
-        try {
-            return BindingScope.TREES.writeValueAsBytes(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return BindingScope.TREES.writeValueAsBytes(json);
     }
 
     /** Returns the changes for an offer, or null if the request is a command. A changed schema leaves none. */
@@ -58,13 +52,13 @@ public final class SchemaOffer {
         byte[] root = requireNonNull(data.table(TableSet.ROOT).rows().get(""));
         ObjectNode state = (ObjectNode) BindingScope.parse(root, 0);
         for (JsonNode row : BindingScope.parse(offer, 0).path("rows")) {
-            String table = row.get(0).asText();
-            byte[] value = row.get(2).asText().getBytes(UTF_8);
+            String table = row.get(0).asString("");
+            byte[] value = row.get(2).asString("").getBytes(UTF_8);
             if (table.equals(TableSet.ROOT)) {
                 JsonNode merged = ((ObjectNode) BindingScope.parse(value, 0)).setAll(state);
                 changes.add(new TableSet.Change(table, "", bytesOf(merged)));
             } else if (!state.has(table.substring(1))) {
-                changes.add(new TableSet.Change(table, row.get(1).asText(), value));
+                changes.add(new TableSet.Change(table, row.get(1).asString(""), value));
             }
         }
         return changes;

@@ -2,12 +2,6 @@ package io.jangada.objects.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.jangada.objects.json.Binding;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.json.Defaults;
@@ -21,6 +15,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * One step of a migration. It changes a layout and the JSON of that layout alike.
@@ -93,7 +93,7 @@ public record Step(
         for (String id : kind == Kind.CONVERT ? Layout.namesIn(layout.classes()) : List.<String>of()) {
             String inherited = Layout.nameOf(id) + "." + member();
             for (JsonNode superclass : layout.classes().get(id).path("extends")) {
-                if (superclass.asText().equals(owner())
+                if (superclass.asString("").equals(owner())
                         && all.stream().noneMatch(step -> step.kind == kind && step.subject.equals(inherited))) {
                     problems.add("a step converts " + subject + ", but not in its subclasses. Add" + " such a step for "
                             + inherited);
@@ -121,7 +121,7 @@ public record Step(
         } else if (kind == Kind.CONVERT_KEYS && !Layout.isTable(members.path(member()))) {
             return "it is no table. Use convert";
         }
-        JsonNode type = kind == Kind.FILL ? TextNode.valueOf(id) : members.path(member());
+        JsonNode type = kind == Kind.FILL ? StringNode.valueOf(id) : members.path(member());
         JsonNode read = Layout.isTable(type) ? type.get(positionInTable()) : type;
         return input != null && readsDoubleAsText(layout, read, new Layout(new Description("", input).json))
                 ? "it reads a double or float as a String. Use its stored type"
@@ -130,23 +130,23 @@ public record Step(
 
     /** The JSON shows any other wrong type. */
     private static boolean readsDoubleAsText(Layout stored, JsonNode type, Layout view) {
-        BiPredicate<JsonNode, JsonNode> misreads = (from, to) -> to.asText().equals(String.class.getName())
-                && Set.of("Double", "Float").contains(Comparison.simpleName(from.asText()));
-        ObjectNode fields = view.members(view.type().asText());
+        BiPredicate<JsonNode, JsonNode> misreads = (from, to) -> to.asString("").equals(String.class.getName())
+                && Set.of("Double", "Float").contains(Comparison.simpleName(from.asString("")));
+        ObjectNode fields = view.members(view.type().asString(""));
         return misreads.test(type, view.type())
                 || Layout.namesIn(fields).stream()
                         .anyMatch(each ->
-                                misreads.test(stored.members(type.asText()).path(each), fields.get(each)));
+                                misreads.test(stored.members(type.asString("")).path(each), fields.get(each)));
     }
 
     /** Returns whether this step converts a field to the type that it had, in the layout after the step. */
     boolean keepsType(Layout after) {
         String from = kind == Kind.CONVERT
-                ? new Description("", requireNonNull(input)).json.path("type").asText()
+                ? new Description("", requireNonNull(input)).json.path("type").asString("")
                 : "";
         return !from.isEmpty()
                 && resultTypesIn(after)
-                        .anyMatch(to -> Comparison.simpleName(to.asText()).equals(Comparison.simpleName(from)));
+                        .anyMatch(to -> Comparison.simpleName(to.asString("")).equals(Comparison.simpleName(from)));
     }
 
     /** Returns whether a result of the function can contain an object of this class, in the layout after the step. */
@@ -206,12 +206,12 @@ public record Step(
     JsonNode apply(Layout before, String id, JsonNode value) {
         if (kind == Kind.RENAME
                 && value instanceof ArrayNode option
-                && option.path(0).asText().equals(subject)) {
-            option.set(0, TextNode.valueOf(name));
+                && option.path(0).asString("").equals(subject)) {
+            option.set(0, StringNode.valueOf(name));
         } else if (kind == Kind.RENAME
-                && value.isTextual()
-                && subject.equals(Layout.nameOf(id) + "." + value.asText())) {
-            return TextNode.valueOf(name);
+                && value.isString()
+                && subject.equals(Layout.nameOf(id) + "." + value.asString(""))) {
+            return StringNode.valueOf(name);
         } else if (Layout.nameOf(id).equals(owner()) && value instanceof ObjectNode object) {
             change(object, before.members(id).path(member()));
         }
@@ -257,7 +257,7 @@ public record Step(
             throw e;
         }
         // An int or long is never stored as a string.
-        return isUntyped && stored.isTextual() && (old instanceof Long || old instanceof Integer)
+        return isUntyped && stored.isString() && (old instanceof Long || old instanceof Integer)
                 ? stored
                 : resultFor(old);
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
@@ -51,6 +50,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** One seed: an operator rolls releases out and back, while commands run and members fail. */
 final class RolloutRun {
@@ -586,7 +586,7 @@ final class RolloutRun {
             var _ = replica.pendingEvents(1)
                     .thenAccept(events -> events.forEach(event -> {
                         JsonNode json = BindingScope.parse(event.json().getBytes(UTF_8), 0);
-                        model.mayLose(json.path(1).path("token").asInt());
+                        model.mayLose(json.path(1).path("token").asInt(0));
                         replica.dropEvent(event.id()).thenRun(() -> {
                             note("event dropped in a migration", event.id());
                             droppedEvents.add(event.id());

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.jangada.objects.json.BindingScope;
 import io.jangada.objects.outcome.CommandEffect.Harm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 final class TimerRowsTest {
     private static final byte[] JSON = "[\"Tick\",{}]".getBytes(UTF_8);
@@ -44,7 +44,8 @@ final class TimerRowsTest {
             assertThat(TimerRows.jsonOf(row)).isEqualTo(JSON);
             assertThat(TimerRows.notesOf(TimerRows.withJson(row, JSON)))
                     .isEqualTo(TimerRows.notesOf(row).without(TimerRows.ERROR));
-            assertThat(TimerRows.notesOf(row).path(TimerRows.ERROR).asText()).endsWith("}\n{");
+            assertThat(TimerRows.notesOf(row).path(TimerRows.ERROR).asString(""))
+                    .endsWith("}\n{");
         });
     }
 
