@@ -15,8 +15,6 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: com.google.protobuf:*
         update-types: ['version-update:semver-major']
-      - dependency-name: org.springframework.boot:spring-boot-actuator
-        update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions
     directory: /
     schedule:

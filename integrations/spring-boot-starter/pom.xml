@@ -15,12 +15,10 @@
   <description>A node in a Spring Boot application: properties, health, metrics and graceful shutdown.</description>
 
   <properties>
-    <!-- Applications choose their own version, from 3.0. -->
+    <!-- Applications choose their own version, from 4.0. -->
     <spring-boot.version>4.2.1</spring-boot.version>
-    <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-integration.version>7.2.1</spring-integration.version>
     <shedlock.version>7.12.0</shedlock.version>
-    <jackson.version>2.23</jackson.version>
   </properties>
 
   <dependencies>
@@ -66,24 +64,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The health classes of Spring Boot 3, which are in another package. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
-      <version>${spring-boot3.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <!-- The health classes have these annotations, and the compiler warns without them. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>${jackson.version}</version>
-      <scope>provided</scope>
+      <version>${spring-boot.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -33,10 +33,10 @@ public class Jobs {
 
     public static class Report {
         private final Coordination coordination;
-        private final LockRegistry locks;
+        private final LockRegistry<?> locks;
         private final Semaphore rounds = new Semaphore(0);
 
-        Report(Coordination coordination, LockRegistry locks) {
+        Report(Coordination coordination, LockRegistry<?> locks) {
             this.coordination = coordination;
             this.locks = locks;
         }
@@ -64,7 +64,7 @@ public class Jobs {
     }
 
     @Bean
-    Report report(Coordination coordination, LockRegistry locks) {
+    Report report(Coordination coordination, LockRegistry<?> locks) {
         return new Report(coordination, locks);
     }
 

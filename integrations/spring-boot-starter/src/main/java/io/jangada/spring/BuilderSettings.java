@@ -166,11 +166,7 @@ record BuilderSettings(JangadaProperties properties, GroupProperties group, Bean
         if (hasFiles) {
             throw invalid(property, name, "A bundle replaces the files. Omit certificate, key and authorities");
         }
-        try {
-            return BundleContext.of(property, name, beans);
-        } catch (NoClassDefFoundError | NoSuchMethodError e) {
-            throw invalid(property, name, "It needs Spring Boot 3.2. Upgrade, or set certificate, key and authorities");
-        }
+        return BundleContext.of(property, name, beans);
     }
 
     private PeerTls tls(JangadaProperties.Tls files) {

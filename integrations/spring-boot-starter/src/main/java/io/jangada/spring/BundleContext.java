@@ -9,7 +9,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslManagerBundle;
 
-/** Creates a TLS context that follows an SSL bundle. No other class names these types, which Spring Boot 3.0 lacks. */
+/** Creates a TLS context that follows an SSL bundle. */
 final class BundleContext {
     private BundleContext() {}
 

@@ -8,6 +8,7 @@ import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationBuilder;
 import io.jangada.coordination.CoordinationStatus;
 import io.jangada.coordination.Election;
+import io.jangada.coordination.FencedLock;
 import io.jangada.remote.RemoteTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,17 +28,18 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
@@ -193,26 +195,13 @@ final class CoordinationAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = JangadaHealthAutoConfiguration.BOOT_4)
-    @Conditional(IndicatorEnabled.class)
-    static final class Boot4Health {
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnEnabledHealthIndicator("jangada")
+    static final class ForHealth {
         @Bean(INDICATOR)
         @ConditionalOnMissingBean(name = INDICATOR)
         HealthIndicator indicator(Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
-            return JangadaHealthAutoConfiguration.Boot4Indicator.of(() -> health(coordination, jobs.getIfAvailable()));
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = JangadaHealthAutoConfiguration.BOOT_3)
-    @Conditional(IndicatorEnabled.class)
-    @ConditionalOnMissingClass(JangadaHealthAutoConfiguration.BOOT_4)
-    static final class Boot3Health {
-        @Bean(INDICATOR)
-        @ConditionalOnMissingBean(name = INDICATOR)
-        org.springframework.boot.actuate.health.HealthIndicator indicator(
-                Coordination coordination, ObjectProvider<SkippedJobs> jobs) {
-            return JangadaHealthAutoConfiguration.Boot3Indicator.of(() -> health(coordination, jobs.getIfAvailable()));
+            return JangadaHealthAutoConfiguration.indicatorOf(() -> health(coordination, jobs.getIfAvailable()));
         }
     }
 
@@ -246,8 +235,27 @@ final class CoordinationAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = LOCK_REGISTRY)
     @ConditionalOnMissingBean(type = LOCK_REGISTRY)
-    @Import(LockRegistryRegistrar.class)
-    static final class ForLockRegistry {}
+    static final class ForLockRegistry {
+        /** With the wildcard, Spring injects it as a registry of {@code Lock} and as one of {@link FencedLock}. */
+        @Bean
+        @Primary
+        LockRegistry<?> jangadaLockRegistry(Coordination coordination) {
+            return (LockRegistry<FencedLock>) key -> lockOf(coordination, key);
+        }
+
+        @Bean
+        LockRegistry<DistributedLock> jangadaDistributedLockRegistry(Coordination coordination) {
+            return key -> new DistributedLockAdapter(lockOf(coordination, key));
+        }
+
+        private static FencedLock lockOf(Coordination coordination, Object key) {
+            if (key instanceof String name) {
+                return coordination.lock(LockNames.of(name));
+            }
+            throw new IllegalArgumentException("The key of a lock is " + key + ", which is no String. Pass a text that"
+                    + " is equal on all instances");
+        }
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = LOCK_REGISTRY)

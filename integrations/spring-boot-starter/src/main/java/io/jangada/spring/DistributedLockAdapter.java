@@ -4,25 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.ResolvableType;
 import org.springframework.integration.support.locks.DistributedLock;
-import org.springframework.integration.support.locks.LockRegistry;
 
 /** A lock with the type of the JDBC and Redis locks of Spring Integration 7. The lease replaces each time to live. */
 record DistributedLockAdapter(Lock target) implements DistributedLock {
-    static RootBeanDefinition registryOver(String bean, BeanFactory beans) {
-        RootBeanDefinition definition = new RootBeanDefinition(LockRegistry.class);
-        definition.setTargetType(ResolvableType.forClassWithGenerics(LockRegistry.class, DistributedLock.class));
-        definition.setDependsOn(bean);
-        definition.setInstanceSupplier(() -> {
-            LockRegistry<?> locks = beans.getBean(bean, LockRegistry.class);
-            return (LockRegistry<DistributedLock>) key -> new DistributedLockAdapter(locks.obtain(key));
-        });
-        return definition;
-    }
-
     @Override
     public void lock() {
         target.lock();
