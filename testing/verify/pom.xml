@@ -119,13 +119,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- DeprecatedModeTest compiles the objects of release 0.7.0, which need Jackson 2. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>2.23.1</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.ibm.etcd</groupId>
       <artifactId>etcd-java</artifactId>
       <scope>test</scope>
