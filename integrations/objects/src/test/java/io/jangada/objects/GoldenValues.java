@@ -104,15 +104,27 @@ final class GoldenValues {
 
     record Whole(byte a, short b, int c, long d) implements Sample {}
 
-    @SuppressWarnings("ArrayRecordComponent")
-    record Binary(double[] doubles, float[] floats) implements Sample {}
+    static final class Binary implements Sample {
+        double[] doubles;
+        float[] floats;
+
+        Binary(double[] doubles, float[] floats) {
+            this.doubles = doubles;
+            this.floats = floats;
+        }
+    }
 
     record Exact(List<BigDecimal> decimals, List<BigInteger> integers) implements Sample {}
 
     record Text(@Nullable String text, char letter) implements Sample {}
 
-    @SuppressWarnings("ArrayRecordComponent")
-    record Bytes(byte[] bytes) implements Sample {}
+    static final class Bytes implements Sample {
+        byte[] bytes;
+
+        Bytes(byte[] bytes) {
+            this.bytes = bytes;
+        }
+    }
 
     record Local(LocalDate date, LocalTime time, LocalDateTime both, Year year, YearMonth month, MonthDay day)
             implements Sample {}
