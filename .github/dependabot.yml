@@ -9,10 +9,6 @@ updates:
     groups:
       patches:
         update-types: [patch]
-    # docs/internals/dependencies.md has the reasons.
-    ignore:
-      - dependency-name: org.springframework.boot:spring-boot-actuator
-        update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions
     directory: /
     schedule:
