@@ -58,6 +58,19 @@ class ReconfigureTest {
     }
 
     @Test
+    void aFasterTimingAlsoShortensTheTimeoutThatIsRunning() {
+        setTiming(Timing.ofMillis(50, 30_000, 60_000));
+        group.cutOff.add(id);
+        group.pass(100);
+        long startNanos = group.nowNanos;
+        group.nodes
+                .values()
+                .forEach(node -> node.reconfigure(settings -> settings.withTiming(Timing.ofMillis(50, 100, 200))));
+        group.elect();
+        assertThat(group.nowNanos - startNanos).isLessThan(1_000 * Group.MILLISECOND);
+    }
+
+    @Test
     void aRequestTimeoutAppliesToLaterRequests() {
         group.cutOff.add(id);
         CompletableFuture<Long> earlier = leader.readBarrier();

@@ -447,6 +447,12 @@ final class Context {
         return timer.electionTimeoutNanos() + turns.count * config.timing().electionTimeoutMinNanos();
     }
 
+    /** Returns the upper limit of {@link #electionTimeoutNanos} for any member. */
+    long longestTimeoutNanos() {
+        return config.timing().electionTimeoutMaxNanos()
+                + DRAINING_TURNS * config.timing().electionTimeoutMinNanos();
+    }
+
     private int countTurns() {
         Membership current = membership();
         int own = current.infoOf(self()).priority();

@@ -84,6 +84,10 @@ abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCan
                 - context.config.timing().electionTimeoutMinNanos();
         context.reconfigure(event);
         electionDeadlineNanos += longer;
+        if (longer < 0) {
+            // The random part of the running timeout comes from the previous timing, and can exceed the new one.
+            electionDeadlineNanos = Math.min(electionDeadlineNanos, context.now() + context.longestTimeoutNanos());
+        }
     }
 
     @Override
