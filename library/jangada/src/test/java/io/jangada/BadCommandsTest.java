@@ -32,19 +32,19 @@ class BadCommandsTest {
     final Nodes nodes = new Nodes();
 
     /** Fails at the end of the batch, as a deferred constraint of a database does. */
-    private static final class Fragile extends Text {
+    static final class Fragile extends Text {
         @Override
         public void batchApplied(long index) {
             assertThat(value).doesNotContain("!");
         }
     }
 
-    private static String settingOf(RaftNode<?> stopped) {
+    static String settingOf(RaftNode<?> stopped) {
         return failure(stopped.readBarrier()).toString().replaceFirst("(?s).*-Djangada.skipEntries=([\\w,-]+).*", "$1");
     }
 
     /** Appends these commands with one write, and waits until the last one has failed. */
-    private static void failAt(RaftNode<String> node, String... commands) {
+    static void failAt(RaftNode<String> node, String... commands) {
         node.readBarrier().join();
         var results = node.proposeAll(Stream.of(commands).map(Outcomes::bytes).toList());
         assertThat(failure(results.get(commands.length - 1))).isNotNull();
@@ -84,12 +84,8 @@ class BadCommandsTest {
     }
 
     private RaftNode<String> restartWith(String setting) throws IOException {
-        System.setProperty("jangada.skipEntries", setting);
-        try {
-            return nodes.restart(new Fragile());
-        } finally {
-            System.clearProperty("jangada.skipEntries");
-        }
+        nodes.stopAll();
+        return nodes.start(1, Jangada.builder(new Fragile()).skipEntries(setting));
     }
 
     @Test
@@ -182,12 +178,13 @@ class BadCommandsTest {
     @Test
     void aGroupOnHostsSkipsItsCommand() throws Exception {
         try (RaftHost one = nodes.host(1).start();
-                RaftHost two = nodes.host(2).start();
-                LogLines log = new LogLines("io.jangada")) {
+                RaftHost two = nodes.host(2).start()) {
             List<RaftNode<String>> members = onHosts(List.of(one, two), 7, "");
             members.forEach(each -> each.readBarrier().join());
             members.get(0).propose(bytes("!"));
-            String setting = log.await("-Djangada.skipEntries=7-").replaceFirst(".*=", "");
+            members.forEach(Outcomes::untilFailed);
+            String setting = settingOf(members.get(0));
+            assertThat(setting).startsWith("7-");
             members.forEach(RaftNode::close);
             members = onHosts(List.of(one, two), 7, setting);
             members.forEach(each -> each.readBarrier().join());

@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ class CallerMistakesTest {
     /** Records every command with its index, to compare the replicas. */
     private static final class Recording implements StateMachine<SessionReply<String>> {
         private final SessionStateMachine<String> machine = new SessionStateMachine<>(new Lines(), ResultCodec.TEXT);
-        private final Map<Long, Integer> commands = new TreeMap<>();
+        private final SortedMap<Long, Integer> commands = new TreeMap<>();
 
         @Override
         public SessionReply<String> apply(long index, long term, byte[] command) {
@@ -206,10 +207,12 @@ class CallerMistakesTest {
             assertThat(get(node.readBarrier())).isPositive();
             assertThat(node.status().health()).isEqualTo(Health.RUNNING);
         }
+        // A command that has timed out can still commit between two reads.
+        long end = get(victim.readBarrier()) + 1;
         List<Map<Long, Integer>> applied = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Recording machine = machines.get(i);
-            applied.add(get(nodes.get(i).read(() -> new TreeMap<>(machine.commands))));
+            applied.add(get(nodes.get(i).read(() -> new TreeMap<>(machine.commands.headMap(end)))));
         }
         assertThat(applied.get(1)).isEqualTo(applied.get(0));
         assertThat(applied.get(2)).isEqualTo(applied.get(0));

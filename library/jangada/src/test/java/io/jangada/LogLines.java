@@ -7,6 +7,7 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Records the log lines of a package, from the level INFO, until it is closed. */
@@ -52,12 +53,16 @@ public final class LogLines implements AutoCloseable {
         return lines.stream().filter(line -> line.contains(text)).toList();
     }
 
-    /** Waits for a line that contains the text, and returns it. */
-    public String await(String text) throws InterruptedException {
-        while (with(text).isEmpty()) {
+    /** Waits for a line that contains all texts, and returns it. Concurrent tests log too, so name a unique text. */
+    public String await(String... texts) throws InterruptedException {
+        while (true) {
+            for (String line : lines) {
+                if (Stream.of(texts).allMatch(line::contains)) {
+                    return line;
+                }
+            }
             Thread.sleep(10);
         }
-        return with(text).get(0);
     }
 
     @Override

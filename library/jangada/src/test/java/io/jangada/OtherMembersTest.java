@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +57,7 @@ class OtherMembersTest {
         startAndPropose(alone(folder));
         startAndPropose(alone(folder));
         assertThat(warnings()).isEmpty();
-        startAndPropose(alone(folder).peer(NodeId.of(2), "127.0.0.1:1"));
+        startAndPropose(alone(folder).peer(NodeId.of(2), "127.0.0.1:" + FreePorts.next()));
         assertThat(warnings())
                 .singleElement()
                 .asString()

@@ -2,6 +2,7 @@ package io.jangada;
 
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -151,6 +152,7 @@ class SnapshotMistakesTest {
                 log.await(mistake.getKey());
             }
         }
+        until(() -> failed.get() >= 4);
         assertThat(failed).hasValue(4);
         grown.join();
         text.inFolders();
@@ -185,7 +187,7 @@ class SnapshotMistakesTest {
             begun.join();
             Thread.sleep(10_100);
             node.propose(bytes("b")).join();
-            assertThat(log.await("a snapshot has not finished")).contains("SnapshotMistakesTest");
+            log.await("a snapshot has not finished", "SnapshotMistakesTest");
         }
         nodes.stopAll();
         released.complete(true);

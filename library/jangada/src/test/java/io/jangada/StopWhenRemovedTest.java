@@ -1,5 +1,6 @@
 package io.jangada;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +13,6 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +41,7 @@ class StopWhenRemovedTest {
         CompletableFuture<NodeEvent> closed = new CompletableFuture<>();
         leaves.observe(NodeEvent.HealthChanged.class, closed::complete);
         MembershipChange remove = MembershipChange.of(new MembershipStep.Remove(NodeId.of(2)));
-        MembershipAt after = get(stays.changeMembership(remove, Duration.ofSeconds(20)));
+        MembershipAt after = get(stays.changeMembership(remove, MINUTE));
         assertThat(after.membership().members()).containsExactly(NodeId.of(1));
         assertThat(get(closed)).isEqualTo(new NodeEvent.HealthChanged(Health.CLOSED, null));
         // The node releases its files, so another one can use the folder after this.

@@ -164,7 +164,7 @@ class LiveSnapshotsContractTest {
             CompletableFuture<?> _ = pause(node, machine);
             assertThat(failure(node.propose(bytes("b"), Duration.ofSeconds(1))))
                     .isInstanceOf(OutcomeUnknownException.class);
-            assertThat(log.await("isFrozen()")).contains("LiveSnapshotsContractTest");
+            log.await("isFrozen()", "LiveSnapshotsContractTest");
         }
     }
 

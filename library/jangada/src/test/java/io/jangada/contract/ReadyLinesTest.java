@@ -82,6 +82,7 @@ class ReadyLinesTest {
                 until(() -> nodes.stream().allMatch(node -> node.status().ready()));
                 until(() -> !group.lines("this host is ready in all its 5 running groups")
                         .isEmpty());
+                group.awaitLine(2, "not compared");
                 assertThat(group.linesOf(2, "not compared"))
                         .singleElement()
                         .asString()

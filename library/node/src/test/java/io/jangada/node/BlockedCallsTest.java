@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,7 @@ class BlockedCallsTest {
 
     @BeforeEach
     void listen() throws Exception {
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(log);
@@ -84,8 +86,7 @@ class BlockedCallsTest {
     }
 
     private boolean isLogged(String text) {
-        return List.copyOf(log.list).stream()
-                .anyMatch(event -> event.getFormattedMessage().contains(text));
+        return log.list.stream().anyMatch(event -> event.getFormattedMessage().contains(text));
     }
 
     private void setTimeout(Duration timeout) {

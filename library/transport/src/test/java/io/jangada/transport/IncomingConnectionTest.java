@@ -300,14 +300,13 @@ class IncomingConnectionTest {
 
     @Test
     void theNumberOfConnectionsWithoutAGreetingIsLimited() throws Exception {
-        node.close();
-        node = start(2_000);
         List<RawPeer> silent = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             silent.add(connect());
         }
         assertThat(log.await("too many connections")).contains("maxPendingHandshakes, 3");
         for (RawPeer peer : silent) {
+            peer.sendAndFinish(new byte[0]);
             assertThat(peer.awaitEnd()).isZero();
             peer.close();
         }

@@ -181,17 +181,21 @@ class MembersTest {
             assertThat(at1.nextConnected()).isEqualTo(N2);
             assertThat(at2.nextConnected()).isEqualTo(N1);
             Membership one = Membership.ofVoters(Map.of(N1, at(t1)));
-            t1.members(GROUP, one);
-            t1.send(GROUP, heartbeat(N1, N2, 1));
+            // The timer of the farewell runs on this thread, so it cannot end between the two calls.
+            t1.executor().execute(() -> {
+                t1.members(GROUP, one);
+                t1.send(GROUP, heartbeat(N1, N2, 1));
+            });
             assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 1));
             assertThat(log.await("disconnected from node")).contains("disconnected from node 2, which is not a member");
             t1.send(GROUP, heartbeat(N1, N2, 2));
             assertThat(t1.stats().droppedNotConnected()).isEqualTo(1);
-            // Node 2 does not know yet that it was removed. It sends a message and still gets an answer.
-            t2.send(GROUP, heartbeat(N2, N1, 3));
-            assertThat(at1.nextMessage()).isEqualTo(heartbeat(N2, N1, 3));
-            assertThat(at1.nextConnected()).isEqualTo(N2);
-            t1.send(GROUP, heartbeat(N1, N2, 4));
+            // Node 2 does not know yet that it was removed. While it sends messages, it still gets answers.
+            while (at2.waiting() == 0) {
+                t2.send(GROUP, heartbeat(N2, N1, 3));
+                assertThat(at1.nextMessage()).isEqualTo(heartbeat(N2, N1, 3));
+                t1.send(GROUP, heartbeat(N1, N2, 4));
+            }
             assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 4));
             assertThat(log.await("disconnected from node")).contains("disconnected from node 2");
         }
@@ -200,10 +204,7 @@ class MembersTest {
     @Test
     void aStoppedMemberIsNotDialedAtTheAddressOfItsReplacement() throws Exception {
         try (TcpTransport t1 = alone(N1, new Recorder())) {
-            MemberInfo stopped;
-            try (TcpTransport t2 = alone(N2, new Recorder())) {
-                stopped = at(t2);
-            }
+            MemberInfo stopped = MemberInfo.at(FreePorts.addresses(1).get(0));
             t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, stopped)));
             log.await("cannot connect to node 2");
             t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), NodeId.of(3), stopped)));

@@ -10,6 +10,7 @@ import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
+import io.jangada.seeds.Seeds;
 import io.jangada.transport.wire.FrameDecoder;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.Frames;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(120)
 class PeerFuzzTest {
-    private static final int FRAMES = Boolean.getBoolean("jangada.long") ? 100_000 : 5_000;
+    private static final int FRAMES = Boolean.getBoolean("jangada.long") ? 100_000 : Seeds.count(5_000);
     private static final int GREETINGS = FRAMES / 25;
     private static final int MAX_FRAMES_PER_CONNECTION = 64;
     private static final long SEED = 20_26_11;

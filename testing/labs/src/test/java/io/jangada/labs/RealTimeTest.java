@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -120,10 +121,12 @@ class RealTimeTest {
 
     @Test
     void remainingThreadsAreEnded() {
+        CountDownLatch begun = new CountDownLatch(6);
         time.run(() -> {
             for (int i = 0; i < 5; i++) {
                 time.spawn("leftover real " + i, () -> {
                     try {
+                        begun.countDown();
                         time.await(new CompletableFuture<String>());
                     } finally {
                         done.add("ended");
@@ -133,13 +136,18 @@ class RealTimeTest {
             }
             time.spawn(
                     "leftover real joiner",
-                    () -> time.spawn("leftover real deep", () -> time.sleep(100_000))
+                    () -> time.spawn("leftover real deep", () -> {
+                                begun.countDown();
+                                time.sleep(100_000);
+                            })
                             .join());
             LabTime.Consumption consumption = time.consumption("leftover real consumer", message -> {});
             consumption.begin();
             time.consumption("leftover real unread", message -> {}).close();
             time.after(60_000_000_000L, () -> done.add("never"));
-            time.sleep(20);
+            while (begun.getCount() > 0) {
+                time.sleep(1);
+            }
         });
         assertThat(done).hasSize(5).containsOnly("ended");
         assertThat(Thread.getAllStackTraces().keySet())

@@ -227,7 +227,7 @@ class SharedThreadsTest {
     }
 
     @Test
-    void stopWaitsForTheCurrentStepAndBeginsNoOther() throws InterruptedException {
+    void stopWaitsForTheCurrentStepAndBeginsNoOther() {
         CountDownLatch inStep = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         AtomicInteger steps = new AtomicInteger();
@@ -244,15 +244,11 @@ class SharedThreadsTest {
         runner.start();
         await(inStep);
         worker.signal.run();
-        Thread stopper = new Thread(() -> end(runner), "stopper");
-        stopper.start();
-        while (stopper.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        runner.stop();
+        assertThat(runner.awaitEnd(MILLISECOND)).isFalse();
         assertThat(runner.isCurrent()).isFalse();
         release.countDown();
-        stopper.join(60_000);
-        assertThat(stopper.isAlive()).isFalse();
+        end(runner);
         worker.signal.run();
         assertThat(steps).hasValue(1);
     }

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -98,6 +99,15 @@ class FaultProxyTest {
         }
     }
 
+    /** The reset of a new connection can arrive before {@code connect} returns. */
+    private static void expectReset(FaultProxy at) throws IOException {
+        try (Socket client = new Socket(at.address().getAddress(), at.address().getPort())) {
+            expectEnd(client);
+        } catch (SocketException e) {
+            assertThat(e).hasMessageContaining("reset");
+        }
+    }
+
     @Test
     void forwardsBothDirectionsAndTheEnd() throws Exception {
         try (Socket client = connect();
@@ -174,6 +184,9 @@ class FaultProxyTest {
                 Socket peer = atServer()) {
             proxy.discard(Direction.CLIENT_TO_SERVER);
             send(client, "gone");
+            while (proxy.discardedBytes(Direction.CLIENT_TO_SERVER) < 4) {
+                Thread.sleep(1);
+            }
             expectSilence(peer);
             send(peer, "b");
             // A connection that lost bytes carries no more data in either direction, but stays open.
@@ -209,9 +222,7 @@ class FaultProxyTest {
     @Test
     void refuseResetsNewConnectionsUntilHealed() throws Exception {
         proxy.refuse();
-        try (Socket client = connect()) {
-            expectEnd(client);
-        }
+        expectReset(proxy);
         proxy.heal();
         try (Socket client = connect();
                 Socket peer = atServer()) {
@@ -237,11 +248,8 @@ class FaultProxyTest {
         // A bound port without a listener. A port that was just closed could accept a last connection.
         try (Socket taken = new Socket()) {
             taken.bind(new InetSocketAddress(proxy.address().getAddress(), 0));
-            try (FaultProxy withoutTarget = FaultProxy.start((InetSocketAddress) taken.getLocalSocketAddress());
-                    Socket client = new Socket(
-                            withoutTarget.address().getAddress(),
-                            withoutTarget.address().getPort())) {
-                expectEnd(client);
+            try (FaultProxy withoutTarget = FaultProxy.start((InetSocketAddress) taken.getLocalSocketAddress())) {
+                expectReset(withoutTarget);
             }
         }
     }
