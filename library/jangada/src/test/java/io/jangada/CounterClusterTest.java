@@ -101,7 +101,7 @@ class CounterClusterTest {
         for (int i = 0; i < 20; i++) {
             get(nodes.get(0).propose(add(1)));
         }
-        nodes.forEach(RaftNode::close);
+        rig.stopAll();
         for (int i = 0; i < 3; i++) {
             counters.set(i, new Counter());
             nodes.set(i, startNode(i, new ClusterId(7)));

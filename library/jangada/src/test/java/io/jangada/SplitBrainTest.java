@@ -135,7 +135,7 @@ class SplitBrainTest {
         try (LogLines log = new LogLines("io.jangada")) {
             rig.start(builder(1, 3));
             rig.start(builder(2, 3));
-            assertThat(log.await("split brain")).contains(addresses.subList(0, 4));
+            assertThat(log.await("split brain", addresses.get(0))).contains(addresses.subList(0, 4));
         }
     }
 

@@ -114,6 +114,10 @@ class SkipKeepsCommandsTest {
             errorOf(member);
         }
         restart(ALL, false, setting);
+
+        // A member tries the command while a majority waits before it. So the last one can keep waiting.
+        until(() -> ALL.stream().anyMatch(member -> states.get(member).endsWith("a")));
+        restart(ALL, false, "");
         assertThat(group.send(3, "b")).isEqualTo("!ab");
     }
 

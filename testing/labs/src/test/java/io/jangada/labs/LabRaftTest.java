@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(120)
 @Isolated("looks at all threads of the JVM")
 class LabRaftTest {
-    private final RealTime time = new RealTime();
+    private LabTime time = new RealTime();
 
     /** A group of one server, with all its restarts. */
     private final class SingleServer {
@@ -344,6 +344,8 @@ class LabRaftTest {
 
     @Test
     void aFollowerRejectsCommands() {
+        // In real time, a pause of the machine would cause an election.
+        time = new VirtualTime(1);
         time.run(() -> {
             List<String> applied = Collections.synchronizedList(new ArrayList<>());
             LabCluster cluster = new LabCluster(
