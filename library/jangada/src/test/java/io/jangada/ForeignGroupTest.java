@@ -70,14 +70,11 @@ class ForeignGroupTest {
         try (RaftNode<Integer> one = startAlone(atOne, 1, "one")) {
             try (RaftNode<Integer> two = startAlone(atTwo, 2, "two")) {
                 // Gives this group the later term: a node follows a leader with a later term.
-                for (long next = one.status().raft().term() + 1; next <= 4; next++) {
-                    long term = next;
-                    get(one.stepDown());
-                    await(
-                            one,
-                            status -> status.raft().term() >= term
-                                    && status.raft().leads());
-                }
+                long term = two.status().raft().term();
+                get(one.stepDown());
+                await(
+                        one,
+                        status -> status.raft().term() > term && status.raft().leads());
                 MembershipStep add = new MembershipStep.AddVoter(TWO, rig.info(2));
                 // The timeout covers many heartbeats and several attempts to connect.
                 CompletableFuture<?> added = one.changeMembership(MembershipChange.of(add), Duration.ofSeconds(2));

@@ -50,6 +50,8 @@ class SendQueuesTest {
         return rig.start(rig.host(id)
                 .limits(Limits.DEFAULT.withMaxCommandBytes(COMMAND_BYTES).withMaxAppendBytes(COMMAND_BYTES))
                 .memoryLimit(MEMORY_BYTES)
+                // Without the optimizing compiler, TLS would take most of the time.
+                .insecure()
                 .transport(config -> {
                     TcpTransport transport = TcpTransport.start(config.withIoThreads(1));
                     transports.add(transport);

@@ -23,6 +23,7 @@ import io.jangada.storage.SnapshotOptions;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportConfig;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -156,11 +158,15 @@ class GroupsOnOneConnectionTest {
         try (from;
                 to) {
             byte[] buffer = new byte[16 << 10];
-            for (int size = from.getInputStream().read(buffer);
-                    size > 0;
-                    size = from.getInputStream().read(buffer)) {
+            InputStream in = from.getInputStream();
+            long dueNanos = System.nanoTime();
+            boolean idle = true;
+            for (int size = in.read(buffer); size > 0; size = in.read(buffer)) {
                 to.getOutputStream().write(buffer, 0, size);
-                Thread.sleep(size / BYTES_PER_MILLI);
+                // A backlog keeps its schedule, so that late wake-ups on a busy machine do not add up.
+                dueNanos = (idle ? System.nanoTime() : dueNanos) + size * 1_000_000L / BYTES_PER_MILLI;
+                TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+                idle = in.available() == 0;
             }
             return true;
         }

@@ -11,6 +11,7 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -123,12 +125,16 @@ class SlowLinkTest {
         try (from;
                 to) {
             byte[] buffer = new byte[16 << 10];
-            for (int size = from.getInputStream().read(buffer);
-                    size > 0;
-                    size = from.getInputStream().read(buffer)) {
+            InputStream in = from.getInputStream();
+            long dueNanos = System.nanoTime();
+            boolean idle = true;
+            for (int size = in.read(buffer); size > 0; size = in.read(buffer)) {
                 carriedBytes.addAndGet(size);
                 to.getOutputStream().write(buffer, 0, size);
-                Thread.sleep(size / BYTES_PER_MILLI);
+                // A backlog keeps its schedule, so that late wake-ups on a busy machine do not add up.
+                dueNanos = (idle ? System.nanoTime() : dueNanos) + size * 1_000_000L / BYTES_PER_MILLI;
+                TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+                idle = in.available() == 0;
             }
             return true;
         }
