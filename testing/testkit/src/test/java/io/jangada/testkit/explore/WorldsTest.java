@@ -2,7 +2,9 @@ package io.jangada.testkit.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -16,13 +18,12 @@ class WorldsTest {
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> noScheduleWithinTheSmallBoundsBreaksARule() {
-        return selected(false).stream().map(world -> DynamicTest.dynamicTest(world.name(), () -> search(world)));
-    }
-
-    /** The sample of {@code mvn verify}. */
-    @Test
-    void theFirstWorldBreaksNoRule() {
-        assertThat(search(selected(false).get(0))).isPositive();
+        List<World> all = selected(false);
+        int count = Math.min(all.size(), Seeds.count(all.size()));
+        return IntStream.range(0, count)
+                .mapToObj(i -> all.get(i * all.size() / count))
+                .map(world -> DynamicTest.dynamicTest(
+                        world.name(), () -> assertThat(search(world)).isPositive()));
     }
 
     @Test

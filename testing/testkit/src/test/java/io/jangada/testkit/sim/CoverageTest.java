@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.jangada.RaftHost;
 import io.jangada.api.RaftNode;
@@ -8,6 +9,7 @@ import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.seeds.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ class CoverageTest {
     @Tag("slow")
     void theFirstSeedsExerciseEveryMethodAndOption() {
         SimStats stats = new SimStats();
+        assumeFalse(Seeds.isSample(), "A sample of the seeds can lack a rare event");
         for (long seed = 1; seed <= SEEDS && !missing(stats.coverage()).isEmpty(); seed++) {
             stats.add(Simulation.run(seed, LocalNodeProcess::start).stats());
         }
@@ -37,6 +40,7 @@ class CoverageTest {
     @Tag("slow")
     void theFirstSeedsOnHostsHaveEveryEventOfHostsAndEveryKindOfDamage() {
         SimStats stats = new SimStats();
+        assumeFalse(Seeds.isSample(), "A sample of the seeds can lack a rare event");
         for (long seed = 1; seed <= SEEDS && !missingOnHosts(stats).isEmpty(); seed++) {
             stats.add(Simulation.run(seed, FaultPlan.onHosts(seed), LocalNodeProcess::start)
                     .stats());

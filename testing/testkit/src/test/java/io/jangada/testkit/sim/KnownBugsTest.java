@@ -3,6 +3,7 @@ package io.jangada.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.defects.DefectiveCopy;
+import io.jangada.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,8 @@ class KnownBugsTest {
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> aSampleIsFound() {
-        return searches(planted().filter(bug -> bug.name().matches(SAMPLE)));
+        return searches(planted().filter(bug -> bug.name().matches(SAMPLE)))
+                .limit(Seeds.count(SAMPLE.split("\\|").length));
     }
 
     @TestFactory
