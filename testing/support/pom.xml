@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports, certificates, seed counts, planted bugs, delays and a time limit for all tests. Not published.</description>
+  <description>Ports, certificates, seeds, planted bugs, delays and a time limit for tests. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

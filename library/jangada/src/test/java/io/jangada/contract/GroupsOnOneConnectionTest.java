@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
-import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
@@ -40,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +61,9 @@ class GroupsOnOneConnectionTest {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final List<LocalNode<Long>> orders = new ArrayList<>();
     private final List<LocalNode<Long>> files = new ArrayList<>();
+
+    /** The clock of the nodes counts ticks, so that a pause of the JVM causes no election. */
+    private final AtomicLong nowNanos = new AtomicLong();
 
     @AfterEach
     void close() throws Exception {
@@ -99,6 +102,12 @@ class GroupsOnOneConnectionTest {
 
     /** Starts both groups, with their leaders in the first process. Only a host reserves the group id 0. */
     private void start(Path folder, Timing timing) throws IOException {
+        threads.submit(() -> {
+            while (true) {
+                Thread.sleep(10);
+                nowNanos.addAndGet(10_000_000);
+            }
+        });
         Map<NodeId, InetSocketAddress> links = new TreeMap<>();
         List<ServerSocket> sockets = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
@@ -135,7 +144,8 @@ class GroupsOnOneConnectionTest {
                 folder.resolve(config.self() + "-" + group),
                 new LogIdentity(CLUSTER, config.self()),
                 LogOptions.DEFAULT);
-        var ports = new LocalNode.Ports(log, SnapshotFiles.open(log, SnapshotOptions.DEFAULT), transport, Clock.SYSTEM);
+        var ports =
+                new LocalNode.Ports(log, SnapshotFiles.open(log, SnapshotOptions.DEFAULT), transport, nowNanos::get);
         NodeConfig own = NodeConfig.of(config).withGroup(new GroupId(group)).withRequestTimeout(LIMIT);
         StateMachine<Long> machine = (index, term, command) -> index;
         LocalNode<Long> node = LocalNode.assemble(

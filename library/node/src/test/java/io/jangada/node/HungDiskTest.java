@@ -113,8 +113,8 @@ class HungDiskTest {
     void aHangingSnapshotBlocksNothingElse() throws Exception {
         Hanging store = new Hanging(new MemorySnapshots(), new CountDownLatch(1), new CountDownLatch(1));
         LocalNode.Ports ports = new LocalNode.Ports(new MemoryStorage(), store, new NoPeers(), Clock.SYSTEM);
-        NodeConfig config =
-                NodeConfig.of(RaftConfig.of(FIRST, Membership.ofVoters(FIRST))).withRequestTimeout(Duration.ofMinutes(1));
+        NodeConfig config = NodeConfig.of(RaftConfig.of(FIRST, Membership.ofVoters(FIRST)))
+                .withRequestTimeout(Duration.ofMinutes(1));
         try (LocalNode<String> real = LocalNode.assemble(config, ports, new Group.RecordingMachine(), 1)
                 .start()) {
             assertThat(real.propose(Group.bytes("a")).get(60, TimeUnit.SECONDS)).isEqualTo("a#1");

@@ -97,8 +97,8 @@ class StatusListenersTest {
     /** Uses real threads. Each round adds listeners while the node is elected. */
     @Test
     void aListenerThatIsAddedDuringAChangeDoesNotMissIt() throws Exception {
-        NodeConfig config =
-                NodeConfig.of(RaftConfig.of(FIRST, Membership.ofVoters(FIRST))).withRequestTimeout(Duration.ofMinutes(1));
+        NodeConfig config = NodeConfig.of(RaftConfig.of(FIRST, Membership.ofVoters(FIRST)))
+                .withRequestTimeout(Duration.ofMinutes(1));
         for (int round = 0; round < 30; round++) {
             LocalNode.Ports ports = new LocalNode.Ports(new MemoryStorage(), new NoPeers(), Clock.SYSTEM);
             List<List<NodeStatus>> all = new ArrayList<>();
