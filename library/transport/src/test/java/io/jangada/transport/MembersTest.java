@@ -42,6 +42,11 @@ class MembersTest {
     }
 
     private static TcpTransport alone(NodeId self, Recorder receiver) throws IOException {
+        return start(Net.config(self, Map.of()), receiver);
+    }
+
+    /** Such a node can forget a silent peer that is no member before it has connected to it. */
+    private static TcpTransport hasty(NodeId self, Recorder receiver) throws IOException {
         return start(Net.config(self, Map.of()).withTiming(HASTY), receiver);
     }
 
@@ -86,7 +91,7 @@ class MembersTest {
         Recorder atJoiner = new Recorder();
         TransportConfig everywhere = TransportConfig.of(
                         Net.CLUSTER, N1, InetSocketAddress.createUnresolved("0.0.0.0", 0), Map.of())
-                .withTiming(HASTY)
+                .withTiming(Net.TIMING)
                 .withProtection(Protection.NONE);
         try (TcpTransport leader = start(everywhere, atLeader);
                 TcpTransport joiner = alone(N2, atJoiner)) {
@@ -173,8 +178,8 @@ class MembersTest {
     void aRemovedMemberIsDisconnectedAfterItsLastMessages() throws Exception {
         Recorder at1 = new Recorder();
         Recorder at2 = new Recorder();
-        try (TcpTransport t1 = alone(N1, at1);
-                TcpTransport t2 = alone(N2, at2)) {
+        try (TcpTransport t1 = hasty(N1, at1);
+                TcpTransport t2 = hasty(N2, at2)) {
             Membership both = Membership.ofVoters(Map.of(N1, at(t1), N2, at(t2)));
             t1.members(GROUP, both);
             t2.members(GROUP, both);
@@ -218,8 +223,8 @@ class MembersTest {
     void twoNodesThatAreNoLongerMembersDisconnect() throws Exception {
         Recorder at1 = new Recorder();
         Recorder at2 = new Recorder();
-        try (TcpTransport t1 = alone(N1, at1);
-                TcpTransport t2 = alone(N2, at2)) {
+        try (TcpTransport t1 = hasty(N1, at1);
+                TcpTransport t2 = hasty(N2, at2)) {
             Membership both = Membership.ofVoters(Map.of(N1, at(t1), N2, at(t2)));
             t1.members(GROUP, both);
             t2.members(GROUP, both);
