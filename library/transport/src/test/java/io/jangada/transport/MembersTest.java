@@ -42,6 +42,11 @@ class MembersTest {
     }
 
     private static TcpTransport alone(NodeId self, Recorder receiver) throws IOException {
+        return start(Net.config(self, Map.of()), receiver);
+    }
+
+    /** Such a node can forget a silent peer that is no member before it has connected to it. */
+    private static TcpTransport hasty(NodeId self, Recorder receiver) throws IOException {
         return start(Net.config(self, Map.of()).withTiming(HASTY), receiver);
     }
 
@@ -86,7 +91,7 @@ class MembersTest {
         Recorder atJoiner = new Recorder();
         TransportConfig everywhere = TransportConfig.of(
                         Net.CLUSTER, N1, InetSocketAddress.createUnresolved("0.0.0.0", 0), Map.of())
-                .withTiming(HASTY)
+                .withTiming(Net.TIMING)
                 .withProtection(Protection.NONE);
         try (TcpTransport leader = start(everywhere, atLeader);
                 TcpTransport joiner = alone(N2, atJoiner)) {
@@ -173,25 +178,29 @@ class MembersTest {
     void aRemovedMemberIsDisconnectedAfterItsLastMessages() throws Exception {
         Recorder at1 = new Recorder();
         Recorder at2 = new Recorder();
-        try (TcpTransport t1 = alone(N1, at1);
-                TcpTransport t2 = alone(N2, at2)) {
+        try (TcpTransport t1 = hasty(N1, at1);
+                TcpTransport t2 = hasty(N2, at2)) {
             Membership both = Membership.ofVoters(Map.of(N1, at(t1), N2, at(t2)));
             t1.members(GROUP, both);
             t2.members(GROUP, both);
             assertThat(at1.nextConnected()).isEqualTo(N2);
             assertThat(at2.nextConnected()).isEqualTo(N1);
             Membership one = Membership.ofVoters(Map.of(N1, at(t1)));
-            t1.members(GROUP, one);
-            t1.send(GROUP, heartbeat(N1, N2, 1));
+            // The timer of the farewell runs on this thread, so it cannot end between the two calls.
+            t1.executor().execute(() -> {
+                t1.members(GROUP, one);
+                t1.send(GROUP, heartbeat(N1, N2, 1));
+            });
             assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 1));
             assertThat(log.await("disconnected from node")).contains("disconnected from node 2, which is not a member");
             t1.send(GROUP, heartbeat(N1, N2, 2));
             assertThat(t1.stats().droppedNotConnected()).isEqualTo(1);
-            // Node 2 does not know yet that it was removed. It sends a message and still gets an answer.
-            t2.send(GROUP, heartbeat(N2, N1, 3));
-            assertThat(at1.nextMessage()).isEqualTo(heartbeat(N2, N1, 3));
-            assertThat(at1.nextConnected()).isEqualTo(N2);
-            t1.send(GROUP, heartbeat(N1, N2, 4));
+            // Node 2 does not know yet that it was removed. While it sends messages, it still gets answers.
+            while (at2.waiting() == 0) {
+                t2.send(GROUP, heartbeat(N2, N1, 3));
+                assertThat(at1.nextMessage()).isEqualTo(heartbeat(N2, N1, 3));
+                t1.send(GROUP, heartbeat(N1, N2, 4));
+            }
             assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 4));
             assertThat(log.await("disconnected from node")).contains("disconnected from node 2");
         }
@@ -200,10 +209,7 @@ class MembersTest {
     @Test
     void aStoppedMemberIsNotDialedAtTheAddressOfItsReplacement() throws Exception {
         try (TcpTransport t1 = alone(N1, new Recorder())) {
-            MemberInfo stopped;
-            try (TcpTransport t2 = alone(N2, new Recorder())) {
-                stopped = at(t2);
-            }
+            MemberInfo stopped = MemberInfo.at(FreePorts.addresses(1).get(0));
             t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, stopped)));
             log.await("cannot connect to node 2");
             t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), NodeId.of(3), stopped)));
@@ -217,8 +223,8 @@ class MembersTest {
     void twoNodesThatAreNoLongerMembersDisconnect() throws Exception {
         Recorder at1 = new Recorder();
         Recorder at2 = new Recorder();
-        try (TcpTransport t1 = alone(N1, at1);
-                TcpTransport t2 = alone(N2, at2)) {
+        try (TcpTransport t1 = hasty(N1, at1);
+                TcpTransport t2 = hasty(N2, at2)) {
             Membership both = Membership.ofVoters(Map.of(N1, at(t1), N2, at(t2)));
             t1.members(GROUP, both);
             t2.members(GROUP, both);
