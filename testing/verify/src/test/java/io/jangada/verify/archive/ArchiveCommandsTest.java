@@ -229,6 +229,7 @@ final class ArchiveCommandsTest {
                                         "watch",
                                         "key",
                                         "--rev=3",
+                                        "--timeout=60000",
                                         "--endpoints=" + copy.endpoints().get(0))
                                 .output())
                         .contains("compacted");

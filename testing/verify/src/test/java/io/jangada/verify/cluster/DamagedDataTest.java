@@ -62,7 +62,8 @@ final class DamagedDataTest {
             put(operator, leader, 1);
             node.start();
             awaitKeys(cluster, channels, victim, 2 * BATCH);
-            assertThat(node.log()).contains("damaged-db-00000001", "its own snapshot and log");
+            node.awaitLog(0, "damaged-db-00000001");
+            node.awaitLog(0, "its own snapshot and log");
 
             // A start does not read whole tables, and the compacted log lacks some of their data.
             Waiting.until("a table file in the store", LIMIT, () -> hasTable(cluster.storeOf(victim)), cluster::logs);
@@ -70,7 +71,7 @@ final class DamagedDataTest {
             damageTablesAndSnapshots(victim, cluster.storeOf(victim));
             node.start();
             awaitKeys(cluster, channels, victim, 2 * BATCH);
-            assertThat(node.log()).contains("a snapshot of the leader");
+            node.awaitLog(0, "a snapshot of the leader");
             assertThat(asideIn(cluster.storeOf(victim))).hasSize(2);
 
             node.kill9();
@@ -79,7 +80,7 @@ final class DamagedDataTest {
             int before = node.log().length();
             node.start();
             awaitKeys(cluster, channels, victim, 3 * BATCH);
-            assertThat(node.log().substring(before)).contains("was taken from what the state machine has kept");
+            node.awaitLog(before, "was taken from what the state machine has kept");
 
             // Nothing is left on this member.
             node.kill9();
@@ -89,9 +90,8 @@ final class DamagedDataTest {
             before = node.log().length();
             node.start();
             awaitKeys(cluster, channels, victim, 4 * BATCH);
-            assertThat(node.log().substring(before))
-                    .contains("has to be sent a snapshot by a leader")
-                    .containsPattern("snapshot of index \\d+ received: \\d+ files");
+            node.awaitLog(before, "has to be sent a snapshot by a leader");
+            node.awaitLog(before, "snapshot of index \\d+ received: \\d+ files");
 
             node.kill9();
             node.start();

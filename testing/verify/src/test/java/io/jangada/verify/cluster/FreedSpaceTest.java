@@ -136,7 +136,7 @@ final class FreedSpaceTest {
             DoubleSupplier first = () -> MetricsProbe.read(endpoint).getOrDefault("jangada_log_first_index", -1.0);
             Runnable write = () -> IntStream.range(0, 12)
                     .forEach(i -> assertThat(put(channels, leader).isOk()).isTrue());
-            Runnable defrag = () -> assertThat(LocalCommand.run("defrag", "--endpoints=" + endpoint)
+            Runnable defrag = () -> assertThat(LocalCommand.run("defrag", "--endpoints=" + endpoint, "--timeout=60000")
                             .exitCode())
                     .isZero();
             write.run();

@@ -61,7 +61,8 @@ final class FullDiskTest {
             for (int node = 1; node <= 3; node++) {
                 disks.add(Mount.small(folder.resolve("n" + node), DISK_MEGABYTES));
             }
-            List<String> flags = List.of("--disk-reserve", Long.toString(RESERVE));
+            // The checks need one leader, and syncs on a full disk can exceed the default election timeout.
+            List<String> flags = List.of("--disk-reserve=" + RESERVE, "--election-timeout=3000");
             try (RealCluster cluster = RealCluster.start(3, 0, folder, flags);
                     MemberChannels channels = new MemberChannels(cluster.endpoints())) {
                 allDisksFillUp(cluster, channels);
@@ -78,8 +79,10 @@ final class FullDiskTest {
         disks.forEach(disk -> disk.leave(RESERVE + 80 * MEGABYTE));
         int asked = 0;
         Status refusal = Status.OK;
-        while (refusal.isOk() && asked < MAX_PUTS) {
+        // Each member checks its own disk, and a follower can reject writes before the leader does.
+        for (int rejections = 0; rejections < 3 && asked < MAX_PUTS; ) {
             refusal = put(channels, asked++ % 3);
+            rejections = refusal.isOk() ? 0 : rejections + 1;
         }
         assertThat(refusal.getCode()).as(cluster.logs()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(refusal.getDescription()).isEqualTo("etcdserver: mvcc: database space exceeded");
@@ -101,6 +104,7 @@ final class FullDiskTest {
         assertThat(MetricsProbe.read(cluster.endpoints().get(leader)))
                 .containsEntry(level("ample"), 1.0)
                 .containsEntry(level("scarce"), 0.0);
+        cluster.nodes().get(leader).awaitLog(0, "has room again");
         assertThat(cluster.nodes().get(leader).log())
                 .containsOnlyOnce("takes no commands when it leads")
                 .containsOnlyOnce("has room again");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.StateResponse;
+import io.jangada.ports.FreePorts;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.LinearizabilityChecker;
 import io.jangada.testkit.history.Operation;
@@ -91,11 +92,17 @@ final class MembershipTest {
             awaitNames(operator);
             for (int round = 0; round < 3; round++) {
                 load.beginRound(round);
-                int target = (cluster.awaitLeader(channels, LIMIT) + 1) % 3;
+                int leader = cluster.awaitLeader(channels, LIMIT);
+                long term = channels.status(leader, LIMIT).getRaftTerm();
+                int target = (leader + 1) % 3;
                 assertThat(operator.run("transfer", operator.nameOf(target)))
                         .contains(operator.nameOf(target) + " (")
                         .contains("is the leader now.");
-                assertThat(cluster.awaitLeader(channels, LIMIT)).isEqualTo(target);
+                int next = cluster.awaitLeader(channels, LIMIT);
+                // The transfer takes one term. Only an election in a later term can replace the target.
+                if (channels.status(next, LIMIT).getRaftTerm() <= term + 1) {
+                    assertThat(next).isEqualTo(target);
+                }
             }
             load.beginRound(3);
             operator.run("member", "add", "n4", "--learner", "--peer-url", cluster.peerUrl(3));
@@ -121,8 +128,7 @@ final class MembershipTest {
     /** Manages members with etcdctl. The cluster has the voters n1 to n3 and the learner n4. */
     private void tryEtcdctl(Path etcdctl, RealCluster cluster, MemberChannels channels, Operator operator) {
         String endpoints = String.join(",", cluster.endpoints().subList(0, 3));
-        List<String> lines =
-                etcdctl(etcdctl, endpoints, "member", "list").lines().toList();
+        List<String> lines = awaitMemberList(etcdctl, endpoints, ", true");
         assertThat(lines).hasSize(4).allMatch(line -> line.contains(", started, n"));
         assertThat(lines)
                 .filteredOn(line -> line.endsWith(", true"))
@@ -136,18 +142,32 @@ final class MembershipTest {
         assertThat(etcdctl(etcdctl, endpoints, "member", "remove", idOf(lines, "n4")))
                 .contains("removed from cluster");
         assertThat(cluster.nodes().get(3).awaitEnd(LIMIT)).isEqualTo(6);
-        assertThat(etcdctl(etcdctl, endpoints, "member", "add", "n5", "--peer-urls=http://127.0.0.1:1"))
+        List<String> urls = FreePorts.addresses(2);
+        assertThat(etcdctl(etcdctl, endpoints, "member", "add", "n5", "--peer-urls=http://" + urls.get(0)))
                 .contains("ETCD_NAME=\"n5\"")
                 .contains("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
-        String unstarted = etcdctl(etcdctl, endpoints, "member", "list")
-                .lines()
+        String unstarted = awaitMemberList(etcdctl, endpoints, "unstarted").stream()
                 .filter(line -> line.contains("unstarted"))
                 .findFirst()
                 .orElseThrow();
         String id = unstarted.substring(0, unstarted.indexOf(','));
-        assertThat(etcdctl(etcdctl, endpoints, "member", "update", id, "--peer-urls=http://127.0.0.1:2"))
+        assertThat(etcdctl(etcdctl, endpoints, "member", "update", id, "--peer-urls=http://" + urls.get(1)))
                 .contains("updated in cluster");
         assertThat(etcdctl(etcdctl, endpoints, "member", "remove", id)).contains("removed from cluster");
+    }
+
+    /** Returns the first list that contains the text. Each member answers from its own state, which can be outdated. */
+    private List<String> awaitMemberList(Path etcdctl, String endpoints, String text) {
+        String[] list = {""};
+        Waiting.until(
+                "a member list with '" + text + "'",
+                LIMIT,
+                () -> {
+                    list[0] = etcdctl(etcdctl, endpoints, "member", "list");
+                    return list[0].contains(text);
+                },
+                () -> list[0]);
+        return list[0].lines().toList();
     }
 
     private static String idOf(List<String> lines, String name) {
@@ -186,10 +206,12 @@ final class MembershipTest {
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Operator operator = new Operator(cluster, channels);
             awaitNames(operator);
+            // Without the third member, the log of the first one has every committed entry.
+            cluster.nodes().get(2).kill9();
             for (int i = 0; i < 20; i++) {
                 operator.put(0, "key-" + i, "value-" + i);
             }
-            cluster.nodes().get(2).kill9();
+
             TreeRemoval.remove(cluster.dataOf(2));
             cluster.nodes().get(2).start();
             assertThat(cluster.nodes().get(2).awaitEnd(LIMIT)).isEqualTo(6);

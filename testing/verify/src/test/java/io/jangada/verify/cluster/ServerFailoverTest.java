@@ -64,7 +64,7 @@ class ServerFailoverTest {
     }
 
     private static void killLeaders(int kills, Path folder) {
-        try (RealCluster cluster = RealCluster.start(MEMBERS, folder);
+        try (RealCluster cluster = RealCluster.startWithLauncher(MEMBERS, folder);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
             Queue<Long> results = new ConcurrentLinkedQueue<>();
             for (int kill = 1; kill <= kills; kill++) {

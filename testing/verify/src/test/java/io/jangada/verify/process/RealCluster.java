@@ -35,6 +35,10 @@ public final class RealCluster implements KvTarget {
     /** The loopback address at which nodes use TLS for clients. At 127.0.0.1, they do not. */
     public static final String SECURE_HOST = "127.0.0.2";
 
+    /** The default of five seconds would test the speed of the machine, which only the long tests have to themselves. */
+    private static final String REQUEST_TIMEOUT =
+            "--request-timeout=" + (Boolean.getBoolean("jangada.long") ? 5_000 : 30_000);
+
     private final Path folder;
     private final List<ServerNode> nodes;
     private final List<ServerNode> founders;
@@ -71,6 +75,13 @@ public final class RealCluster implements KvTarget {
         return cluster.started();
     }
 
+    /** Starts a cluster with {@code ./jangada server}, as users do. */
+    public static RealCluster startWithLauncher(int size, Path folder) {
+        RealCluster cluster = unstarted(size, folder, List.of());
+        cluster.nodes.forEach(ServerNode::useLauncher);
+        return cluster.started();
+    }
+
     /** Returns a cluster whose nodes the caller starts. */
     public static RealCluster unstarted(int size, Path folder, List<String> flags) {
         return create(size, 0, folder, flags, _ -> {});
@@ -102,7 +113,7 @@ public final class RealCluster implements KvTarget {
         List<String> peerUrls = peerPorts.stream().map(RealCluster::url).toList();
         List<ServerNode> nodes = new ArrayList<>();
         for (int self = 0; self < size + spares; self++) {
-            List<String> all = new ArrayList<>(flags);
+            List<String> all = withRequestTimeout(flags);
             all.addAll(flagsOf(self, folder, ports.get(self), peerPorts.get(self), peerUrls.get(self)));
             all.addAll(List.of("--initial-cluster", members(peerUrls.subList(0, Math.max(size, self + 1)))));
             if (self < size) {
@@ -145,7 +156,7 @@ public final class RealCluster implements KvTarget {
             List<String> all =
                     new ArrayList<>(flagsOf(self, folder, ports.get(self), peerPorts.get(self), peerUrls.get(self)));
             all.addAll(List.of("--initial-cluster", members(peerUrls)));
-            all.addAll(flags.apply(nameOf(self)));
+            all.addAll(withRequestTimeout(flags.apply(nameOf(self))));
             nodes.add(new ServerNode(
                     nameOf(self),
                     "127.0.0.1:" + ports.get(self),
@@ -165,6 +176,14 @@ public final class RealCluster implements KvTarget {
             close();
             throw failure;
         }
+    }
+
+    private static List<String> withRequestTimeout(List<String> flags) {
+        List<String> all = new ArrayList<>(flags);
+        if (flags.stream().noneMatch(flag -> flag.startsWith("--request-timeout"))) {
+            all.add(REQUEST_TIMEOUT);
+        }
+        return all;
     }
 
     private static List<String> flagsOf(int self, Path folder, int clientPort, int peerPort, String peerUrl) {

@@ -11,8 +11,10 @@ import java.util.Optional;
 
 /** Builds the commands that start servers and clients, with the Java of the tests and the jars of this build. */
 public final class ServerCommand {
+    static final Path SHORT_RUN_FILE = SourceTree.root().resolve("config/short-runs.options");
+
     /** The Java options for a process that runs for seconds. */
-    public static final String SHORT_RUN = "@" + SourceTree.root().resolve("config/short-runs.options");
+    public static final String SHORT_RUN = "@" + SHORT_RUN_FILE;
 
     private static final String SERVER_MAIN = "io.jangada.server.command.ServerMain";
     private static final String CLI_MAIN = "io.jangada.cli.Main";

@@ -1,9 +1,12 @@
 package io.jangada.verify.process;
 
+import io.jangada.verify.SourceTree;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One server process, which can be killed and restarted with the same data. */
@@ -15,6 +18,7 @@ public final class ServerNode {
     private final List<String> flags;
     private Map<String, String> environment = Map.of();
     private @Nullable Release release;
+    private boolean launcher;
     private @Nullable ChildProcess process;
 
     ServerNode(String name, String endpoint, Path folder, List<String> javaOptions, List<String> flags) {
@@ -44,14 +48,27 @@ public final class ServerNode {
         environment = variables;
     }
 
+    /** Makes the next starts run {@code ./jangada server}. It uses a class archive that exists, but makes none. */
+    void useLauncher() {
+        launcher = true;
+        String options = SourceTree.read(ServerCommand.SHORT_RUN_FILE).replaceAll("#.*", "");
+        environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", "-Xmx512m " + options);
+    }
+
     /** Starts the process. Does not wait until it serves. */
     public void start() {
         if (isRunning()) {
             throw new IllegalStateException(name + " is already running");
         }
-        List<String> command =
-                release == null ? ServerCommand.server(javaOptions, flags) : release.server(javaOptions, flags);
-        process = ChildProcess.start(command, folder, environment, folder.resolve(name + ".log"));
+        process = ChildProcess.start(command(), folder, environment, folder.resolve(name + ".log"));
+    }
+
+    private List<String> command() {
+        if (launcher) {
+            return Stream.concat(StartScript.command("server").stream(), flags.stream())
+                    .toList();
+        }
+        return release == null ? ServerCommand.server(javaOptions, flags) : release.server(javaOptions, flags);
     }
 
     public long pid() {
@@ -97,6 +114,19 @@ public final class ServerNode {
     public String log() {
         ChildProcess current = process;
         return current == null ? "" : current.log();
+    }
+
+    /**
+     * Waits until the output after its first {@code from} characters has a match of the pattern. A server writes its
+     * log in the background, so a line can appear after the response that it belongs to.
+     */
+    public void awaitLog(int from, String pattern) {
+        Pattern line = Pattern.compile(pattern);
+        Waiting.until(
+                name + " logs '" + pattern + "'",
+                Duration.ofMinutes(1),
+                () -> line.matcher(log()).find(from),
+                this::log);
     }
 
     void close() {
