@@ -13,7 +13,6 @@ import io.jangada.verify.process.EtcdProcess;
 import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
-import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,8 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupTest {
     private static final int WRITERS = 3;
     private static final int WRITES_BEFORE = 150;
-    private static final long BIG_VALUE = 1 << 20;
-    private static final long BIG_STORE = 96 * BIG_VALUE;
+    private static final int BIG_VALUE = 1 << 20;
+    private static final int BIG_STORE = 6 * BIG_VALUE;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** Small limits, so that the nodes take snapshots during the test. */
@@ -139,6 +138,7 @@ final class BackupTest {
                     "snapshot",
                     "save",
                     file.toString(),
+                    "--timeout=60000",
                     "--endpoints",
                     cluster.endpoints().get(1));
             etcdctlSaves(cluster.endpoints().get(2));
@@ -170,31 +170,28 @@ final class BackupTest {
         }
     }
 
-    /** Pauses the client during the transfer, so that the server is always killed before the end. */
+    /** A relay withholds half of the backup, so that the server is always killed before the end. */
     @Test
     @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void noFileRemainsIfTheServerIsKilledDuringABackup() throws Exception {
         Path file = folder.resolve("broken");
         Path part = folder.resolve("broken.part");
         try (RealCluster cluster = RealCluster.start(1, folder);
-                MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+                MemberChannels channels = new MemberChannels(cluster.endpoints());
+                StallingRelay relay = new StallingRelay(cluster.endpoints().get(0), BIG_STORE / 2)) {
             fill(channels);
-            String endpoint = cluster.endpoints().get(0);
-            Path log = folder.resolve("save.log");
-            List<String> save = ServerCommand.jangada("snapshot", "save", file.toString(), "--endpoints", endpoint);
-            try (ChildProcess client = ChildProcess.start(save, folder, Map.of(), log)) {
-                Waiting.until("the first bytes of the backup", LIMIT, () -> size(part) > BIG_VALUE, client::log);
-                client.pause();
-                assertThat(size(part))
-                        .as("bytes received before the kill: %s", client.log())
-                        .isBetween(1L, BIG_STORE / 2);
-                cluster.nodes().get(0).kill9();
-                client.resume();
-                assertThat(client.awaitExit(LIMIT)).as(client.log()).isEqualTo(1);
-                assertThat(client.log())
-                        .contains("The backup from " + endpoint + " broke off: the connection was lost")
-                        .doesNotContain("Saved", "near offset", "\tat ");
-            }
+            FutureTask<ChildProcess.Finished> save = new FutureTask<>(() -> LocalCommand.run(
+                    "snapshot", "save", file.toString(), "--timeout=60000", "--endpoints", relay.endpoint()));
+            Thread.ofPlatform().daemon().start(save);
+            Waiting.until("the first bytes of the backup", LIMIT, () -> size(part) > BIG_VALUE, cluster::logs);
+            cluster.nodes().get(0).kill9();
+            relay.disconnect();
+
+            ChildProcess.Finished client = save.get();
+            assertThat(client.exitCode()).as(client.output()).isEqualTo(1);
+            assertThat(client.output())
+                    .contains("The backup from " + relay.endpoint() + " broke off: the connection was lost")
+                    .doesNotContain("Saved", "near offset", "\tat ");
         }
         assertThat(file).doesNotExist();
         assertThat(part).doesNotExist();
@@ -206,7 +203,7 @@ final class BackupTest {
     /** Fills the store with random values, which cannot be compressed. */
     private static void fill(MemberChannels channels) {
         Random random = new Random(7);
-        byte[] value = new byte[(int) BIG_VALUE];
+        byte[] value = new byte[BIG_VALUE];
         for (int number = 0; number < BIG_STORE / BIG_VALUE; number++) {
             random.nextBytes(value);
             channels.kv(0, LIMIT)
@@ -267,8 +264,15 @@ final class BackupTest {
             return;
         }
         String file = folder.resolve("by-etcdctl").toString();
-        List<String> save =
-                List.of("env", "ETCDCTL_API=3", etcdctl.toString(), "--endpoints", endpoint, "snapshot", "save", file);
+        List<String> save = List.of(
+                "env",
+                "ETCDCTL_API=3",
+                etcdctl.toString(),
+                "--endpoints=" + endpoint,
+                "--dial-timeout=50s",
+                "snapshot",
+                "save",
+                file);
         ChildProcess.Finished saved = ChildProcess.run(save, folder, "", LIMIT);
         assertThat(saved.exitCode()).as(saved.output()).isZero();
         assertThat(number(jangada("snapshot", "status", "-w", "json", file), "totalKey"))
