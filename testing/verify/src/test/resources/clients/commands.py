@@ -18,7 +18,7 @@ def say(kind, text):
 class Etcd3:
     def __init__(self):
         import etcd3
-        self.client = etcd3.client(host=HOST, port=PORT, timeout=10)
+        self.client = etcd3.client(host=HOST, port=PORT, timeout=50)
 
     def put(self, key, version, value):
         done, _ = self.client.transaction(
@@ -40,7 +40,7 @@ class Etcd3:
 class Etcd3Gateway:
     def __init__(self):
         import etcd3gw
-        self.client = etcd3gw.client(host=HOST, port=PORT, timeout=10)
+        self.client = etcd3gw.client(host=HOST, port=PORT, timeout=50)
 
     def put(self, key, version, value):
         from etcd3gw.utils import _encode

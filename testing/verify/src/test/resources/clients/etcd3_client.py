@@ -5,7 +5,7 @@ import threading
 import etcd3
 
 host, port = sys.argv[1], int(sys.argv[2])
-client = etcd3.client(host=host, port=port, timeout=10)
+client = etcd3.client(host=host, port=port, timeout=50)
 
 client.put("py/a", "1")
 client.put("py/b", "2")

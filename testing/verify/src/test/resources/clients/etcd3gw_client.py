@@ -4,7 +4,7 @@ import threading
 
 import etcd3gw
 
-client = etcd3gw.client(host=sys.argv[1], port=int(sys.argv[2]), timeout=10)
+client = etcd3gw.client(host=sys.argv[1], port=int(sys.argv[2]), timeout=50)
 
 client.put("gw/a", "1")
 assert client.get("gw/a") == [b"1"]

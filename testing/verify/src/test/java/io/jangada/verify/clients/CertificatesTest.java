@@ -24,22 +24,24 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Connects etcd's clients to ports with and without TLS, with right and wrong certificates on both sides. */
 @Timeout(120)
@@ -49,7 +51,7 @@ final class CertificatesTest {
     /** The time for clients that must succeed. */
     private static final int LONG_SECONDS = 60;
 
-    /** The time for clients that would try to connect without end. */
+    /** The time for an etcdctl that would try to connect without end. */
     private static final int SHORT_SECONDS = 1;
 
     @TempDir
@@ -180,73 +182,76 @@ final class CertificatesTest {
             PEER_TLS   ca       member         fails
             """;
 
-    /** All rows run at the same time, because most of them wait for a timeout. */
-    @Test
-    void clientsNeedTheRightCertificates() throws Exception {
-        List<String> rows = TABLE.lines().toList();
-        ExecutorService threads = Executors.newFixedThreadPool(rows.size());
-        List<Future<String>> results = new ArrayList<>();
-        for (String row : rows) {
-            results.add(threads.submit(() -> result(row)));
+    /** A row of the table. */
+    record Row(Port port, @Nullable String trusted, @Nullable String own, boolean works) {
+        String endpoint() {
+            return (trusted == null ? "http" : "https") + "://127.0.0.1:" + PORTS.get(port);
         }
-        for (int i = 0; i < rows.size(); i++) {
-            assertThat(results.get(i).get()).isEqualTo(rows.get(i));
-        }
-        threads.shutdown();
     }
 
-    /** Puts a key with etcdctl and reads it with jetcd. Returns the row with the result. */
-    private static String result(String row) throws Exception {
-        String[] cells = row.split(" +");
-        String trusted = cells[1].equals("-") ? null : cells[1];
-        String own = cells[2].equals("-") ? null : cells[2];
-        int seconds = cells[3].equals("works") ? LONG_SECONDS : SHORT_SECONDS;
-        String endpoint = (trusted == null ? "http" : "https") + "://127.0.0.1:" + PORTS.get(Port.valueOf(cells[0]));
-        ChildProcess.Finished put = putWithEtcdctl(endpoint, trusted, own, seconds);
-        boolean written = put.exitCode() == 0;
-        boolean read = getWithJetcd(endpoint, trusted, own, seconds).equals("1");
-        String start = row.substring(0, row.length() - cells[3].length());
-        return start + (written && read ? "works" : written || read ? "differs: " + put.output() : "fails");
+    static Stream<Row> rows() {
+        return TABLE.lines()
+                .map(line -> line.split(" +"))
+                .map(cells -> new Row(
+                        Port.valueOf(cells[0]),
+                        cells[1].equals("-") ? null : cells[1],
+                        cells[2].equals("-") ? null : cells[2],
+                        cells[3].equals("works")));
     }
 
-    private static ChildProcess.Finished putWithEtcdctl(
-            String endpoint, @Nullable String trusted, @Nullable String own, int seconds) {
-        List<String> arguments = new ArrayList<>(
-                List.of("--dial-timeout=" + seconds + "s", "--command-timeout=" + seconds + "s", "put", "a", "1"));
-        if (trusted != null) {
-            arguments.add("--cacert=" + file(trusted + ".crt"));
-        }
-        if (own != null) {
-            arguments.add("--cert=" + file(own + ".crt"));
-            arguments.add("--key=" + file(own + ".key"));
-        }
-        return new Etcdctl(folder, List.of(endpoint))
-                .run("", Duration.ofSeconds(2 * LONG_SECONDS), arguments.toArray(String[]::new));
-    }
-
-    /** Returns the value of the key, or an empty text if there is no answer. */
-    private static String getWithJetcd(String endpoint, @Nullable String trusted, @Nullable String own, int seconds)
-            throws IOException, InterruptedException {
-        ClientBuilder builder = Client.builder().endpoints(endpoint);
-        if (trusted != null) {
+    @ParameterizedTest
+    @MethodSource("rows")
+    void jetcdNeedsTheRightCertificates(Row row) throws Exception {
+        // With these settings, a failed connection ends the call.
+        ClientBuilder builder =
+                Client.builder().endpoints(row.endpoint()).waitForReady(false).retryMaxAttempts(0);
+        if (row.trusted() != null) {
             builder.sslContext(context -> {
-                context.trustManager(file(trusted + ".crt").toFile());
-                if (own != null) {
+                context.trustManager(file(row.trusted() + ".crt").toFile());
+                if (row.own() != null) {
                     context.keyManager(
-                            file(own + ".crt").toFile(), file(own + ".key").toFile());
+                            file(row.own() + ".crt").toFile(),
+                            file(row.own() + ".key").toFile());
                 }
             });
         }
         try (Client jetcd = builder.build()) {
-            return jetcd.getKVClient()
+            Throwable failure = jetcd.getKVClient()
                     .get(ByteSequence.from("a", UTF_8))
-                    .get(seconds, TimeUnit.SECONDS)
-                    .getKvs()
-                    .get(0)
-                    .getValue()
-                    .toString(UTF_8);
-        } catch (ExecutionException | TimeoutException e) {
-            return "";
+                    .handle((_, cause) -> cause)
+                    .get(LONG_SECONDS, TimeUnit.SECONDS);
+            assertThat(failure == null).as("success; the failure is %s", failure).isEqualTo(row.works());
         }
+    }
+
+    /** All rows run at the same time, because most of them wait for a timeout. */
+    @Test
+    void etcdctlNeedsTheRightCertificates() throws Exception {
+        Etcdctl etcdctl = new Etcdctl(folder, List.of());
+        Map<Row, Future<ChildProcess.Finished>> puts = new LinkedHashMap<>();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            rows().forEach(row -> puts.put(row, threads.submit(() -> put(etcdctl, row))));
+        }
+        for (var put : puts.entrySet()) {
+            ChildProcess.Finished finished = put.getValue().get();
+            assertThat(finished.exitCode() == 0)
+                    .as("success of %s: %s", put.getKey(), finished.output())
+                    .isEqualTo(put.getKey().works());
+        }
+    }
+
+    private static ChildProcess.Finished put(Etcdctl etcdctl, Row row) {
+        int seconds = row.works() ? LONG_SECONDS : SHORT_SECONDS;
+        List<String> arguments = new ArrayList<>(
+                List.of("--dial-timeout=" + seconds + "s", "--command-timeout=" + seconds + "s", "put", "a", "1"));
+        if (row.trusted() != null) {
+            arguments.add("--cacert=" + file(row.trusted() + ".crt"));
+        }
+        if (row.own() != null) {
+            arguments.add("--cert=" + file(row.own() + ".crt"));
+            arguments.add("--key=" + file(row.own() + ".key"));
+        }
+        return etcdctl.at(List.of(row.endpoint()))
+                .run("", Duration.ofSeconds(2 * LONG_SECONDS), arguments.toArray(String[]::new));
     }
 }

@@ -26,7 +26,7 @@ final class ClientGroup implements AutoCloseable {
         ClientGroup group = new ClientGroup(suffix, ttlSeconds);
         group.add("jetcd", new JetcdClient(endpoints));
         group.add("etcd-java", new EtcdJavaClient(endpoints, ttlSeconds));
-        group.add("etcdctl", new EtcdctlClient(new Etcdctl(folder, endpoints)));
+        group.add("etcdctl", new EtcdctlClient(new Etcdctl(folder, endpoints).patient()));
         group.add("etcd3", new PythonClient("etcd3", endpoints.get(1), folder));
         group.add("etcd3gw", new PythonClient("etcd3gw", endpoints.get(2), folder));
         return group;

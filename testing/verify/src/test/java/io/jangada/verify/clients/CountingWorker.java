@@ -49,9 +49,13 @@ final class CountingWorker implements AutoCloseable {
     private void run(int ttlSeconds) {
         try {
             client.watch(key);
-            held.complete(client.hold(name, ttlSeconds));
+            List<String> keys = client.hold(name, ttlSeconds);
             while (!stopped) {
                 count();
+                // Most clients create a watch in the background, so only an event shows that it exists.
+                if (!held.isDone() && !client.watched().isEmpty()) {
+                    held.complete(keys);
+                }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             end.complete(null);
@@ -74,7 +78,7 @@ final class CountingWorker implements AutoCloseable {
         }
     }
 
-    /** Waits for the keys that exist as long as the client renews their leases, and returns them. */
+    /** Waits for the first event of the watch. Returns the keys that exist while the client renews their leases. */
     List<String> held() throws Exception {
         return held.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
@@ -97,7 +101,8 @@ final class CountingWorker implements AutoCloseable {
         assertThat(failures)
                 .as("errors of %s", name)
                 .allMatch(text -> text.matches("(?is).*(unavailable|ConnectionFailedError|UNKNOWN: channel closed).*"));
-        List<String> numbers = LongStream.rangeClosed(1, written.get())
+        long first = Long.parseLong(client.watched().getFirst());
+        List<String> numbers = LongStream.rangeClosed(first, written.get())
                 .mapToObj(Long::toString)
                 .toList();
         Waiting.until(

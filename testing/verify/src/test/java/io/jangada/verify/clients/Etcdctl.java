@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.EtcdProcess;
+import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,15 @@ final class Etcdctl {
                 .as("etcdctl %s: %s", String.join(" ", arguments), finished.output())
                 .isZero();
         return withoutWarnings(finished.output());
+    }
+
+    /** Waits until a member lists this many members, all of them started. They announce themselves after they serve. */
+    void awaitStartedMembers(int count) {
+        Waiting.until(
+                count + " started members",
+                CALL_LIMIT,
+                () -> call("member", "list").matches("(.*, started, .*\n){" + count + "}"),
+                () -> call("member", "list"));
     }
 
     /** Removes the log lines that etcdctl prints when it repeats a request. */

@@ -16,8 +16,8 @@ final class EtcdctlMirror implements AutoCloseable {
     EtcdctlMirror(Etcdctl source, String destination, String suffix) {
         this.copies = source.at(List.of(destination)).patient();
         this.key = "mirrored" + suffix;
-        this.process = source.start(
-                key + ".log", "make-mirror", "--prefix", key, "--dest-prefix", "copy-of-" + key, destination);
+        this.process = source.patient()
+                .start(key + ".log", "make-mirror", "--prefix", key, "--dest-prefix", "copy-of-" + key, destination);
     }
 
     /** Puts a value and waits for its copy. */

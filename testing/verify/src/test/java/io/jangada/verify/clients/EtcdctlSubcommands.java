@@ -82,7 +82,7 @@ final class EtcdctlSubcommands {
     }
 
     private static void members(Etcdctl etcdctl) {
-        assertThat(etcdctl.call("member", "list").lines()).hasSize(3).allMatch(member -> member.contains("started"));
+        etcdctl.awaitStartedMembers(3);
         List<String> urls = FreePorts.take(2).stream()
                 .map(port -> "http://127.0.0.1:" + port)
                 .toList();

@@ -80,7 +80,7 @@ final class EtcdctlTest {
         assertThat(etcdctl.call("endpoint", "status", "-w", "table"))
                 .contains("IS LEADER")
                 .contains(endpoint);
-        assertThat(etcdctl.call("member", "list").lines()).hasSize(3).allMatch(line -> line.contains("started"));
+        etcdctl.awaitStartedMembers(3);
     }
 
     private ChildProcess startDev(String log, String... options) {

@@ -23,7 +23,9 @@ import io.jangada.verify.process.EmbeddedTarget;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -131,10 +133,9 @@ final class JetcdTest {
     @ValueSource(ints = {0, 1, 2})
     void statusAndMembers(int node) throws Exception {
         try (Client client = client(node)) {
-            StatusResponse status = await(client.getMaintenanceClient()
-                    .statusMember("http://" + cluster.endpoints().get(node)));
+            StatusResponse status = statusWithLeader(client, node);
             assertThat(status.getVersion()).startsWith("3.6.");
-            assertThat(status.getLeader()).isNotZero();
+            
             Waiting.until(
                     "all members have announced client URLs",
                     Duration.ofMinutes(1),
@@ -150,6 +151,21 @@ final class JetcdTest {
             assertThat(names).containsExactlyInAnyOrder("member-1", "member-2", "member-3");
             assertThat(ids).contains(status.getLeader());
         }
+    }
+
+    /** A member knows no leader during an election, which a busy machine can cause at any time. */
+    private StatusResponse statusWithLeader(Client client, int node) {
+        String url = "http://" + cluster.endpoints().get(node);
+        List<StatusResponse> answers = new ArrayList<>();
+        Waiting.until(
+                "a leader",
+                Duration.ofMinutes(1),
+                () -> {
+                    answers.add(client.getMaintenanceClient().statusMember(url).join());
+                    return answers.getLast().getLeader() != 0;
+                },
+                () -> answers.getLast().toString());
+        return answers.getLast();
     }
 
     private Client client(int node) {

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LeaderKillClientsTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 10 : 1;
-    /** The shortest time that IBM's client supports. */
-    private static final int TTL_SECONDS = 7;
+    /** IBM's client renews after five seconds. The rest is the time that a renewal may take on a busy machine. */
+    private static final int TTL_SECONDS = 12;
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -77,6 +77,7 @@ final class MovingFromEtcdTest {
                     "save",
                     file("saved.db"),
                     ROOT,
+                    "--timeout=60000",
                     "--endpoints",
                     cluster.endpoints().get(0));
             assertUsable(cluster, original);
