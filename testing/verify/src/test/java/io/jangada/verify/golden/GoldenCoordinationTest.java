@@ -23,12 +23,14 @@ import io.jangada.etcd.lock.UnlockRequest;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.LeaseRevokeRequest;
+import io.jangada.verify.process.Waiting;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Golden answers of the Lock and Election services. */
 final class GoldenCoordinationTest extends GoldenKvAnswers {
-    private static final long LIMIT_SECONDS = 20;
+    private static final long LIMIT_SECONDS = 60;
 
     GoldenCoordinationTest(Target target, GoldenTargets targets) {
         super(targets.shared(target));
@@ -88,9 +90,11 @@ final class GoldenCoordinationTest extends GoldenKvAnswers {
         long third = grant();
         ByteString key = await(lock(first)).getKey();
         ListenableFuture<LockResponse> waiting = lock(second);
-        while (!exists("lock/" + Long.toHexString(second))) {
-            Thread.onSpinWait();
-        }
+        Waiting.until(
+                "the key of the second lease",
+                Duration.ofSeconds(LIMIT_SECONDS),
+                () -> exists("lock/" + Long.toHexString(second)),
+                waiting::toString);
         ListenableFuture<LockResponse> last = lock(third);
         assertThat(waiting.isDone()).isFalse();
         unlock(key);

@@ -132,6 +132,8 @@ final class GoldenLeaseTest extends GoldenKvAnswers {
         assertThat(found.getTTL()).isBetween(500L, 600L);
         assertThat(found.getKeysList()).containsExactlyInAnyOrder(key("a"), key("b"), key("c"));
         assertThat(get("a").getLease()).isEqualTo(lease);
+        // The expiry of its keys would change the revision during a later test.
+        revoke(lease);
     }
 
     @Test

@@ -14,7 +14,10 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchProgressRequest;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -163,14 +166,21 @@ final class GoldenWatchTest extends GoldenKvAnswers {
     void filtersSuppressPutsOrDeletes() throws InterruptedException {
         long withoutPuts = create(all().addFilters(WatchCreateRequest.FilterType.NOPUT));
         long withoutDeletes = create(all().addFilters(WatchCreateRequest.FilterType.NODELETE));
-        put("a", "1");
-        delete(deleting("a"));
-        for (WatchResponse response : received.next(2)) {
-            assertThat(described(response))
-                    .containsExactly(response.getWatchId() == withoutPuts ? "DELETE a" : "PUT a1");
-            assertThat(response.getWatchId()).isIn(withoutPuts, withoutDeletes);
+        // An event that a filter lets through by mistake comes before the last expected event of its watch.
+        for (String name : List.of("a", "b")) {
+            put(name, "1");
+            delete(deleting(name));
         }
-        assertThat(received.isQuietFor(100)).isTrue();
+
+        Map<Long, List<String>> seen = new HashMap<>();
+        for (int events = 0; events < 4; ) {
+            WatchResponse response = received.next();
+            seen.computeIfAbsent(response.getWatchId(), _ -> new ArrayList<>()).addAll(described(response));
+            events += response.getEventsCount();
+        }
+        assertThat(seen)
+                .isEqualTo(Map.of(
+                        withoutPuts, List.of("DELETE a", "DELETE b"), withoutDeletes, List.of("PUT a1", "PUT b1")));
     }
 
     @Test
@@ -182,8 +192,11 @@ final class GoldenWatchTest extends GoldenKvAnswers {
         WatchResponse end = received.next();
         assertThat(end.getCanceled()).isTrue();
         assertThat(end.getWatchId()).isEqualTo(id);
-        put("a", "1");
-        assertThat(received.isQuietFor(100)).isTrue();
+        long next = create(all());
+        for (String value : List.of("1", "2")) {
+            put("a", value);
+            assertThat(received.next().getWatchId()).isEqualTo(next).isNotEqualTo(id);
+        }
     }
 
     @Test

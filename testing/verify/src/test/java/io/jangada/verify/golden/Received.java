@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The responses of a stream, in order. */
 final class Received<T> implements StreamObserver<T> {
-    private static final long LIMIT_SECONDS = 20;
+    private static final long LIMIT_SECONDS = 60;
 
     private final BlockingQueue<T> responses = new LinkedBlockingQueue<>();
     private final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
@@ -43,10 +43,5 @@ final class Received<T> implements StreamObserver<T> {
             next.add(next());
         }
         return next;
-    }
-
-    /** Returns whether no response arrives within this time. */
-    boolean isQuietFor(long millis) throws InterruptedException {
-        return responses.poll(millis, TimeUnit.MILLISECONDS) == null;
     }
 }

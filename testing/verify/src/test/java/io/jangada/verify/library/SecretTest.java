@@ -30,12 +30,14 @@ import io.jangada.session.SessionStateMachine;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.Secrets;
 import io.jangada.transport.TcpTransport;
+import io.jangada.transport.TransportStats;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -211,14 +214,32 @@ final class SecretTest {
 
     @Test
     void aPeerWithoutTheSecretIsNeverHeard() throws IOException {
-        RaftNode<?> first = start(0, 2, builder -> {});
-        for (Consumer<ProtectedBuilder<?>> other :
-                List.<Consumer<ProtectedBuilder<?>>>of(ProtectedBuilder::insecure, each -> each.secret(secret))) {
-            RaftNode<?> stranger = start(1, 2, other);
-            assertThatThrownBy(stranger.barrier(Duration.ofSeconds(2))::join).hasMessageContaining("leader");
-            assertThat(first.status().raft().term()).isLessThanOrEqualTo(1);
-        }
+        start(0, 2, builder -> {});
+        assertNoConnectionWith(ProtectedBuilder::insecure);
+        assertNoConnectionWith(builder -> builder.secret(secret));
         start(1, 2, builder -> {}).barrier(MINUTE).join();
+    }
+
+    /** Runs the second member with these settings until each member has dialed the other. Both attempts must fail. */
+    private void assertNoConnectionWith(Consumer<ProtectedBuilder<?>> settings) throws IOException {
+        List<TcpTransport> transports = new ArrayList<>();
+        Jangada<SessionReply<String>> builder = builder(1, peers.get(1))
+                .peer(1, peers.get(0))
+                .transport(config -> {
+                    transports.add(TcpTransport.start(config));
+                    return transports.getLast();
+                });
+        settings.accept(builder);
+        try (RaftNode<?> _ = builder.start()) {
+            Supplier<TransportStats> stats = transports.getLast()::stats;
+            Waiting.until(
+                    "a failed connection in each direction",
+                    MINUTE,
+                    () -> stats.get().connectFailures() > 0 && stats.get().connectionsRefused() > 0,
+                    () -> "" + stats.get());
+            assertThat(stats.get().connectionsOpened()).isZero();
+            assertThat(stats.get().connectionsAccepted()).isZero();
+        }
     }
 
     private record Certificates(Path own, Path key, Path authority) {}
@@ -244,9 +265,7 @@ final class SecretTest {
         assertThat(GroupAdmin.of(admins.subList(0, 1)).insecure().hosts(e -> {}))
                 .hasSize(1);
 
-        RaftNode<?> stranger = start(1, 2, ProtectedBuilder::insecure);
-        assertThatThrownBy(stranger.barrier(Duration.ofSeconds(3))::join).hasMessageContaining("leader");
-        assertThat(node.status().raft().term()).isLessThanOrEqualTo(1);
+        assertNoConnectionWith(ProtectedBuilder::insecure);
     }
 
     @Test
