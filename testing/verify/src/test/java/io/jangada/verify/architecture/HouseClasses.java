@@ -23,7 +23,16 @@ final class HouseClasses {
 
     private HouseClasses() {}
 
+    /** Returns the classes. The import takes seconds, so all tests share it. */
     static JavaClasses ofAllModules() {
+        return Imported.CLASSES;
+    }
+
+    private static final class Imported {
+        static final JavaClasses CLASSES = importAll();
+    }
+
+    private static JavaClasses importAll() {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))

@@ -48,7 +48,7 @@ final class GuardedFileTest {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx96m",
-                "-XX:TieredStopAtLevel=1",
+                ServerCommand.SHORT_RUN,
                 "-XX:+UseSerialGC",
                 "-cp",
                 ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),

@@ -14,6 +14,7 @@ import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
+import io.jangada.verify.process.ServerCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class PortsInFullHeapTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx48m",
                         "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
+                        ServerCommand.SHORT_RUN,
                         "-Duser.home=" + folder,
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -49,11 +49,6 @@ class TutorialTest {
     }
 
     @Test
-    void eachStepCompiles() throws IOException {
-        assertThat(follow()).isEqualTo(page().split("```java", -1).length - 1).isPositive();
-    }
-
-    @Test
     @Tag("slow")
     void theDataFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
         follow();
@@ -88,10 +83,11 @@ class TutorialTest {
         }
     }
 
-    /** Returns the number of steps. */
-    private int follow() throws IOException {
+    /** Writes the files of the page, and compiles the project after each step. */
+    private void follow() throws IOException {
         Set<Path> main = new LinkedHashSet<>();
         List<MatchResult> edits = EDIT.matcher(page()).results().toList();
+        assertThat(edits).hasSize(page().split("```java", -1).length - 1).isNotEmpty();
         for (MatchResult edit : edits) {
             Path file = folder.resolve(edit.group(1));
             Files.createDirectories(file.getParent());
@@ -107,11 +103,11 @@ class TutorialTest {
                 CounterProgram.compile(folder, List.of(option, LibraryPath.withObjects()), List.copyOf(main));
             }
         }
-        return edits.size();
     }
 
     private List<String> answers(String input, String... arguments) {
-        List<String> command = Stream.concat(Stream.of(ServerCommand.java()), Stream.of(arguments))
+        List<String> command = Stream.concat(
+                        Stream.of(ServerCommand.java(), ServerCommand.SHORT_RUN), Stream.of(arguments))
                 .toList();
         ChildProcess.Finished finished = ChildProcess.run(command, folder, input, LIMIT);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
