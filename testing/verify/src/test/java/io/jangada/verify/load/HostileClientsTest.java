@@ -82,7 +82,8 @@ final class HostileClientsTest {
                 hostile.stop();
             }
             Waiting.until("all memory is free", LIMIT, this::isFree, () -> metrics("jangada_client_memory"));
-            Waiting.until("the report", LIMIT, () -> server.log().contains("limit stalled_client refuses"), server::log);
+            Waiting.until(
+                    "the report", LIMIT, () -> server.log().contains("limit stalled_client refuses"), server::log);
             assertThat(server.log()).doesNotContain("MemoryError", " ERROR ");
             assertThat(server.log()).hasSizeLessThan(100_000 + 20_000 * Math.toIntExact(RUN.toMinutes()));
         }

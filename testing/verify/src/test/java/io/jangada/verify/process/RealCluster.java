@@ -35,7 +35,7 @@ public final class RealCluster implements KvTarget {
     /** The loopback address at which nodes use TLS for clients. At 127.0.0.1, they do not. */
     public static final String SECURE_HOST = "127.0.0.2";
 
-    /** The default of five seconds would test the speed of the machine, which only the long tests have to themselves. */
+    /** The default of five seconds would test the speed of the machine. Only the long tests have it to themselves. */
     private static final String REQUEST_TIMEOUT =
             "--request-timeout=" + (Boolean.getBoolean("jangada.long") ? 5_000 : 30_000);
 
