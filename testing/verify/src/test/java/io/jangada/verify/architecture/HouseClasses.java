@@ -19,11 +19,20 @@ final class HouseClasses {
     /** The package of the copies in the jar of the embedded server. */
     private static final String COPIES = "/io/jangada/embedded/shaded/";
 
-    private static final Pattern TEST_SUPPORT = Pattern.compile(".*/io/jangada/(defects|hangs|ports|seeds)/.*");
+    private static final Pattern TEST_SUPPORT = Pattern.compile(".*/io/jangada/(defects|delays|hangs|ports|seeds)/.*");
 
     private HouseClasses() {}
 
+    /** Returns the classes. The import takes seconds, so all tests share it. */
     static JavaClasses ofAllModules() {
+        return Imported.CLASSES;
+    }
+
+    private static final class Imported {
+        static final JavaClasses CLASSES = importAll();
+    }
+
+    private static JavaClasses importAll() {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))
