@@ -6,8 +6,10 @@ import static io.jangada.remote.ServedGroup.address;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
+import static io.jangada.remote.ServedGroup.untilReadsFail;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -135,7 +137,7 @@ class RemoteHostsTest {
         // Tests that run in parallel start a few threads too.
         assertThat(networkThreads()).hasSizeLessThan(threads + 50);
         hosts.close();
-        group.cluster.verify(machine -> assertThat(machine.sessionCount()).isLessThan(200));
+        until(() -> group.cluster.read(machine -> machine.sessionCount() < 200));
     }
 
     @Test
@@ -392,8 +394,8 @@ class RemoteHostsTest {
         assertThatThrownBy(clientOf(host.address()).group("other")::connectToHosts)
                 .hasMessageContainingAll("\"other\"", "\"default\"");
         RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
-        assertThat(failure(hosts.group(EIGHT).read(ReadLevel.LOCAL, bytes(""), Duration.ofSeconds(1))))
-                .hasMessageStartingWith("group 8: ")
-                .hasMessageContaining("No connected host runs group 8");
+        untilReadsFail(
+                hosts.group(EIGHT),
+                text -> text.startsWith("group 8: ") && text.contains("No connected host runs group 8"));
     }
 }

@@ -6,8 +6,8 @@ import static io.jangada.remote.ServedGroup.address;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
 import static io.jangada.remote.ServedGroup.text;
+import static io.jangada.remote.ServedGroup.untilReadsFail;
 import static io.jangada.rig.Outcomes.bytes;
-import static io.jangada.rig.Outcomes.failure;
 import static io.jangada.rig.Outcomes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,8 +105,7 @@ class RoutingTest {
         assertThat(read(client, "")).isEqualTo("node 1");
         leader.heal();
         // The follower serves the reads until the client has connected to the leader.
-        assertThat(Stream.generate(() -> read(client, "")).limit(100_000).anyMatch("node 2"::equals))
-                .isTrue();
+        until(() -> read(client, "").equals("node 2"));
         assertThat(text(client.read(ReadLevel.LOCAL, bytes("")).join())).isEqualTo("node 1");
         assertThat(read(client, "")).isEqualTo("node 2");
     }
@@ -130,20 +128,25 @@ class RoutingTest {
         FaultProxy stranger = member(8, 9, 8, OTHER, member(9, 9, 8, OTHER, null));
         FaultProxy first = member(1, 1, 1);
         FaultProxy second = member(2, 1, 1);
-        RemoteClient<String> client = group.connect(stranger.address(), first.address(), second.address());
+        first.hold();
+        second.hold();
+        RemoteClient<String> client = group.own(
+                clientOf(stranger.address(), first.address(), second.address()).start());
+        // The message lists the servers that have not answered.
+        untilReadsFail(client, text -> text.contains("Cannot reach") && !text.contains(address(stranger.address())));
+        first.heal();
+        second.heal();
         assertThat(read(client, "")).isEqualTo("node 1");
         first.refuse();
         second.refuse();
-        assertThat(failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(300))))
-                .hasMessageContaining("belongs to another group");
+        untilReadsFail(client, text -> text.contains("belongs to another group"));
     }
 
     @Test
     void aClientWithEquallyManyServersOfTwoGroupsUsesNeither() throws Exception {
         RemoteClient<String> client = group.connect(
                 member(1, 1, 1).address(), member(8, 9, 8, OTHER, null).address());
-        assertThat(failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(100))))
-                .hasMessageContaining("belongs to another group");
+        untilReadsFail(client, text -> text.contains("belongs to another group"));
     }
 
     @Test
@@ -162,17 +165,13 @@ class RoutingTest {
     @Test
     void aClientFollowsAGroupThatIsRestoredOnFewerServers() throws Exception {
         RemoteClient<String> client = clientAfterLossOf(OWN, OTHER);
-        assertThat(client.read(bytes("")))
-                .succeedsWithin(Duration.ofSeconds(20))
-                .isEqualTo(bytes("node 3"));
+        assertThat(read(client, "")).isEqualTo("node 3");
     }
 
     @Test
     void aClientDoesNotReturnToTheGroupFromBeforeARecovery() throws Exception {
         RemoteClient<String> client = clientAfterLossOf(Succession.after(OWN, 0), OWN);
-        until(() -> failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(100)))
-                .toString()
-                .contains("restart it"));
+        untilReadsFail(client, text -> text.contains("restart it"));
     }
 
     /** Returns a client that has lost two servers of one group. A server of another group starts afterwards. */
@@ -185,7 +184,7 @@ class RoutingTest {
         assertThat(read(client, "")).isEqualTo("node 1");
         first.refuse();
         second.refuse();
-        failure(client.read(ReadLevel.LOCAL, bytes(""), Duration.ofMillis(300)));
+        untilReadsFail(client, text -> text.contains("Cannot reach"));
         later.heal();
         return client;
     }

@@ -1,9 +1,13 @@
 package io.jangada.remote;
 
+import static io.jangada.rig.Outcomes.MOMENT;
 import static io.jangada.rig.Outcomes.bytes;
+import static io.jangada.rig.Outcomes.failure;
+import static io.jangada.rig.Outcomes.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Real nodes, each with a server on a port. A command appends a line and returns its number. */
@@ -77,6 +82,12 @@ final class ServedGroup extends RealRig {
 
     static String read(RemoteClient<String> client, String query) {
         return text(client.read(bytes(query)).join());
+    }
+
+    /** Waits until the reads of a client fail with such a message. No read may succeed meanwhile. */
+    static void untilReadsFail(RemoteClient<String> client, Predicate<String> message) {
+        until(() -> message.test(String.valueOf(
+                failure(client.read(ReadLevel.LOCAL, bytes(""), MOMENT)).getMessage())));
     }
 
     static RemoteClient.Builder<String> clientOf(InetSocketAddress... servers) {

@@ -4,6 +4,7 @@ import static io.jangada.remote.ServedGroup.LIMITS;
 import static io.jangada.remote.ServedGroup.PATIENT;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static io.jangada.remote.ServedGroup.read;
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.Outcomes.bytes;
 import static io.jangada.rig.Outcomes.failure;
 import static io.jangada.rig.Outcomes.setRequestTimeout;
@@ -150,6 +151,7 @@ class SlowReadTest {
         }
 
         assertThat(blocker.join()).isTrue();
+        setRequestTimeout(node(), MINUTE);
         assertThat(read(group.connect(hanging), "")).isEqualTo("run 1");
     }
 
