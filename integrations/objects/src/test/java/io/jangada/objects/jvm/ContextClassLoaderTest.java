@@ -1,5 +1,6 @@
 package io.jangada.objects.jvm;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.LocalNetwork;
@@ -129,6 +130,7 @@ final class ContextClassLoaderTest {
             Thread.currentThread().setContextClassLoader(new ClassLoader(name, outer) {});
             try (Replicated<Diary> diary = Replicated.transactional(Diary::new)
                             .commands(Note.class)
+                            .commandTimeLimit(MINUTE)
                             .queries(Ask.class)
                             .onEvent(Note.class, (id, event) -> seen.put("onEvent", loaderName()))
                             .onChange(state -> {

@@ -19,7 +19,6 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,16 +138,14 @@ final class BackupConversionTest {
     @Test
     void aGroupStartsFromTheOldBackupAndRejectsARollbackToIt() throws IOException {
         copyBackupOfRelease();
-        try (ObjectGroup group = new ObjectGroup(3)) {
+        try (ObjectGroup group = ObjectGroup.listed(3)) {
             assertHasAllData(group.startAll(() -> shop().node(node -> node.initialState(backup))));
             assertThat(group.<Shop>member(2).execute(new Place(ORDERS.get(0))).join())
                     .isEqualTo(4);
             until(() -> delivered.size() == 3);
             assertThat(delivered.firstKey()).isEqualTo(1_799_027_723_149_000L);
-            try (InputStream in = Files.newInputStream(backup)) {
-                assertThatThrownBy(() -> group.member(group.leader()).node().rollBack(in, Duration.ofMinutes(1)))
-                        .hasMessageContaining("start a new group with initialState");
-            }
+            assertThatThrownBy(() -> group.rollBack(Files.readAllBytes(backup)))
+                    .hasMessageContaining("start a new group with initialState");
             group.assertEqualReplicas();
             group.stopAll();
             assertThat(group.startAll(() -> shop().node(node -> node.initialState(backup)))
@@ -162,7 +159,7 @@ final class BackupConversionTest {
     void aBackupOfRelease060ContinuesWithItsIdsAndIndexes() throws IOException {
         copyBackupOfRelease();
         shop().convertBackup(backup, converted);
-        try (ObjectGroup group = new ObjectGroup(1);
+        try (ObjectGroup group = ObjectGroup.listed(1);
                 InputStream in = Files.newInputStream(backup)) {
             SnapshotMeta old = PortableSnapshot.open(in).meta();
             Replicated<Shop> shop = startConverted(group);

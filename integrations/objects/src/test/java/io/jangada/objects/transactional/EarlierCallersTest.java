@@ -14,6 +14,7 @@ import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,16 +57,16 @@ final class EarlierCallersTest {
     @Test
     void anAbsentFieldOfARowHasItsDefaultOrRejectsTheCommand() throws IOException {
         String address = FreePorts.addresses(1).getFirst();
-        Replicated.Builder<Shop> builder =
-                Replicated.transactional(Shop::new).commands(Put.class).serve(address);
+        Supplier<Replicated.Builder<Shop>> builder =
+                () -> Replicated.transactional(Shop::new).commands(Put.class).serve(address);
         One.Put put = new One.Put(new One.Item("pen"));
         try (ReplicatedClient<Shop> client = ReplicatedClient.start(List.of(address))) {
-            group.start(0, builder);
+            group.start(0, builder.get());
             assertThat(failureOf(client.execute(put)))
                     .isInstanceOf(CommandRejectedException.class)
                     .hasMessageContaining("Item.stock");
 
-            group.start(0, builder.added("Item.stock", 7));
+            group.start(0, builder.get().added("Item.stock", 7));
             assertThat(client.execute(put).join()).isEqualTo(7);
             assertThat(client.execute("key", put).join()).isEqualTo(7);
             assertThat(client.execute(new Put(new Item("pen", 0), 0)).join()).isZero();

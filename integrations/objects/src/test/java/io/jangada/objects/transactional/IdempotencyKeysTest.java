@@ -76,10 +76,10 @@ final class IdempotencyKeysTest {
     }
 
     @RegisterExtension
-    final NumberedGroup one = new NumberedGroup(1);
+    final ObjectGroup one = new ObjectGroup(1);
 
     @RegisterExtension
-    final NumberedGroup three = new NumberedGroup(3);
+    final ObjectGroup three = new ObjectGroup(3);
 
     private static Replicated.Builder<Shop> builder() {
         return Replicated.transactional(Shop::new).commands(Sell.class, Label.class);

@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -104,7 +105,7 @@ final class MigrationTest {
     }
 
     @RegisterExtension
-    final ObjectGroup group = new ObjectGroup(3);
+    final ObjectGroup group = ObjectGroup.listed(3);
 
     private final Set<Two.Welcomed> welcomed = ConcurrentHashMap.newKeySet();
 
@@ -179,14 +180,14 @@ final class MigrationTest {
 
     @Test
     void aMigrationDoesNotTakeTheReserveOfTheState() throws IOException {
-        Replicated.Builder<One.Site> padded =
-                one().migration("pad", m -> m.convert("User.name", String.class, name -> "x".repeat(8_000)));
+        Supplier<Replicated.Builder<One.Site>> padded =
+                () -> one().migration("pad", m -> m.convert("User.name", String.class, name -> "x".repeat(8_000)));
         try (ObjectGroup alone = new ObjectGroup(1)) {
             alone.start(0, one()).execute(new One.Add(0)).join();
 
-            assertThatThrownBy(() -> alone.start(0, padded.maxStateBytes(1_000_000)))
+            assertThatThrownBy(() -> alone.start(0, padded.get().maxStateBytes(1_000_000)))
                     .hasMessageContaining("maxStateBytes is 1000000");
-            assertThat(alone.start(0, padded.maxStateBytes(2_000_000))
+            assertThat(alone.start(0, padded.get().maxStateBytes(2_000_000))
                             .execute(new One.Add(100))
                             .join()
                             .name())
@@ -223,7 +224,7 @@ final class MigrationTest {
 
     @Test
     void aRollbackAcceptsOnlyABackupThatThisReleaseCanMigrate(@TempDir Path folder) throws IOException {
-        try (NumberedGroup single = new NumberedGroup(1)) {
+        try (ObjectGroup single = new ObjectGroup(1)) {
             Replicated<Counter> old = single.start(0, counter().commands(Store.class));
             for (long value : List.of(0L, 4L)) {
                 old.execute(new Store(value)).join();

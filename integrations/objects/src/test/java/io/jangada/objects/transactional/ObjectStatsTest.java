@@ -1,6 +1,7 @@
 package io.jangada.objects.transactional;
 
 import static io.jangada.objects.transactional.ObjectGroup.failureOf;
+import static io.jangada.rig.Outcomes.MINUTE;
 import static io.jangada.rig.Outcomes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +14,6 @@ import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.StoredName;
 import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
-import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +66,7 @@ final class ObjectStatsTest {
     }
 
     @RegisterExtension
-    final RealRig one = RealRig.overTcp();
+    final ObjectGroup one = new ObjectGroup(1);
 
     @RegisterExtension
     final ObjectGroup two = new ObjectGroup(2);
@@ -87,13 +87,7 @@ final class ObjectStatsTest {
     @Test
     void theLeaderCountsRunsAndEachKindOfFailure() throws IOException {
         List<String> servers = FreePorts.addresses(1);
-        Duration limit = Duration.ofSeconds(1);
-        Replicated<Notes> notes = one.own(builder()
-                .commandTimeLimit(limit)
-                .serve(servers.getFirst())
-                .directory(one.path("data"))
-                .node(node -> one.connect(node).self(1, one.address(1)))
-                .start());
+        Replicated<Notes> notes = one.start(0, builder().commandTimeLimit(MINUTE).serve(servers.getFirst()));
         notes.execute(new Add(1)).join();
         notes.execute("key", new Add(1)).join();
         assertThat(failureOf(notes.execute(new Add(-1)))).hasMessageContaining("negative");
@@ -103,14 +97,21 @@ final class ObjectStatsTest {
         try (ReplicatedClient<Notes> client = ReplicatedClient.start(servers)) {
             assertThat(failureOf(client.execute(new Stranger()))).hasMessageContaining("does not know");
         }
-        assertThat(failureOf(notes.execute(new Hang()))).hasMessageContaining("commandTimeLimit");
-
         ObjectStats stats = notes.stats();
-        GATE.release();
 
         assertThat(stats.commands()).containsOnlyKeys("A\"dd ✓", "Plan", "Hang", "(unregistered)");
         assertThat(runsAndFailures(stats, "A\"dd ✓")).containsExactly(5L, 3L);
         assertThat(runsAndFailures(stats, "(unregistered)")).containsExactly(1L, 1L);
+    }
+
+    @Test
+    void anAbandonedCommandCountsOnceWithItsTimeLimit() throws IOException {
+        Duration limit = Duration.ofSeconds(1);
+        Replicated<Notes> notes = one.start(0, builder().commandTimeLimit(limit));
+        assertThat(failureOf(notes.execute(new Hang()))).hasMessageContaining("commandTimeLimit");
+        ObjectStats stats = notes.stats();
+        GATE.release();
+
         assertThat(stats.commands()).containsEntry("Hang", new ObjectStats.CommandRuns(1, 1, limit));
         notes.execute(new Plan(3_600)).join();
         assertThat(runsAndFailures(notes.stats(), "Hang")).containsExactly(1L, 1L);

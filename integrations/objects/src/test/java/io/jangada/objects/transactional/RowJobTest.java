@@ -133,10 +133,10 @@ final class RowJobTest {
     }
 
     @RegisterExtension
-    final NumberedGroup one = new NumberedGroup(1);
+    final ObjectGroup one = new ObjectGroup(1);
 
     @RegisterExtension
-    final NumberedGroup three = new NumberedGroup(3);
+    final ObjectGroup three = new ObjectGroup(3);
 
     private static Replicated.Builder<Bank> builder() {
         return Replicated.transactional(Bank::new).commands(Open.class, Break.class, Charge.class, Odd.class);

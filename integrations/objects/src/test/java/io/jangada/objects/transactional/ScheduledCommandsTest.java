@@ -76,7 +76,7 @@ final class ScheduledCommandsTest {
     }
 
     @RegisterExtension
-    final NumberedGroup one = new NumberedGroup(1);
+    final ObjectGroup one = new ObjectGroup(1);
 
     private Replicated<Log> start() throws IOException {
         return one.start(0, Replicated.transactional(Log::new).commands(Tick.class, Step.class));

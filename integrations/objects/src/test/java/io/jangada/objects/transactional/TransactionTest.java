@@ -16,7 +16,6 @@ import io.jangada.objects.Replicated;
 import io.jangada.objects.ReplicatedClient;
 import io.jangada.objects.Table;
 import io.jangada.ports.FreePorts;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -315,7 +314,8 @@ final class TransactionTest {
                 .toList();
 
         endless.forEach(each -> assertThat(failureOf(each)).isInstanceOf(ReadTimeoutException.class));
-        assertThat(count(bank)).isZero();
+        // The deadline also applies to this query.
+        until(() -> bank.read(state -> state.count == 0).exceptionally(_ -> false).join());
         release.complete(true);
     }
 
@@ -390,7 +390,7 @@ final class TransactionTest {
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "cy", 1L)::equals));
         until(() -> counts.equals(Map.of(1, 4L, 2, 4L, 3, 4L)));
 
-        three.member(three.leader()).node().restoreSnapshot(new ByteArrayInputStream(backup), Duration.ofMinutes(1));
+        three.rollBack(backup);
         until(() -> mirrors.stream().allMatch(Map.of("ana", 4L, "bo", 2L)::equals));
         assertThat(three.<Bank>member(1).execute(new Deposit("bo", 1)).join()).isEqualTo(3);
         three.start(2, mirrored(mirrors, counts));
