@@ -28,9 +28,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Instances with one list of members, real folders and ports. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class ListedGroupTest {
     private static final int OFFSET = 4;
 

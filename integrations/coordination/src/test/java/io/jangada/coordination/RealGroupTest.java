@@ -30,10 +30,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members with folders and ports, and remote clients. The time to live is too long to end during a test. */
 @Timeout(180)
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 final class RealGroupTest {
     @RegisterExtension
     final RealRig rig = RealRig.overTcp();
@@ -265,7 +268,8 @@ final class RealGroupTest {
             cutOff.map("m").compareAndSetLater("k", "run", null);
         }
         start(member(2, 2, "n"));
-        try (Coordination again = start(member(1, 2, "n"))) {
+        // The read can complete before the answer to the write, for which the close waits.
+        try (Coordination again = start(member(1, 2, "n").gracePeriod(Duration.ofMinutes(1)))) {
             until(() -> again.map("m").get("k") == null);
         }
         assertThat(rig.path("n1/repeated-writes")).doesNotExist();

@@ -1,5 +1,6 @@
 package io.jangada.rocksdb;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -103,11 +104,11 @@ final class RocksStateMachineTest {
             HostBuilder hosts = rig.host(1).stateMachines(store.stateMachines(COUNTING));
             try (RaftHost host = hosts.start()) {
                 RaftNode<?> node = host.group(GROUP).initialState(part).start();
-                assertThat(node.propose(new byte[1]).join()).isEqualTo("41");
+                assertThat(node.propose(new byte[1], MINUTE).join()).isEqualTo("41");
                 assertThat(node.takeSnapshot().join().inFiles()).isTrue();
             }
             try (RaftHost host = hosts.start()) {
-                assertThat(host.node(GROUP).orElseThrow().propose(new byte[1]).join())
+                assertThat(host.node(GROUP).orElseThrow().propose(new byte[1], MINUTE).join())
                         .isEqualTo("42");
                 assertThat(host.remove(GROUP)).isTrue();
             }

@@ -11,6 +11,7 @@ import io.jangada.coordination.Election;
 import io.jangada.coordination.FencedLock;
 import io.jangada.ports.FreePorts;
 import io.jangada.ports.TestCertificate;
+import io.jangada.rig.Outcomes;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.Secrets;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -97,6 +99,10 @@ class CoordinationStarterTest {
         @Scheduled(fixedDelay = 20)
         public void count() {
             rounds.release();
+        }
+
+        public int runs() {
+            return runs.get();
         }
 
         public int runsAfterSomeRounds() throws InterruptedException {
@@ -177,6 +183,7 @@ class CoordinationStarterTest {
     }
 
     @Test
+    @ResourceLock("ClockProvider")
     void aScheduledJobRunsOnAMemberOrOnItsRemoteClient(@TempDir Path folder) throws Exception {
         String clients = "127.0.0.1:" + FreePorts.next();
         try (var remote = application(WithJob.class)
@@ -188,6 +195,9 @@ class CoordinationStarterTest {
                     .properties("jangada-coordination.serve-clients=" + clients)
                     .properties("jangada-coordination.new-group-wait=0")
                     .run()) {
+                Outcomes.until(() -> remote.getBean(Report.class).runs()
+                                + member.getBean(Report.class).runs()
+                        > 0);
                 assertThat(remote.getBean(Report.class).runsAfterSomeRounds()
                                 + member.getBean(Report.class).runsAfterSomeRounds())
                         .isOne();
@@ -422,6 +432,7 @@ class CoordinationStarterTest {
     }
 
     @Test
+    @ResourceLock("ClockProvider")
     void theCoordinationClosesAfterTheExecutors() {
         Coordination closing = group.instance("first");
         try (var application = new SpringApplicationBuilder(Plain.class)

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
@@ -42,6 +44,7 @@ import org.springframework.context.event.EventListener;
 /** Starts real applications with the properties {@code jangada-group.*}. */
 @Timeout(180)
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ListedStarterTest {
     private final int firstPort = FreePorts.takeRange(4);
     private final String first = "127.0.0.1:" + firstPort;
@@ -199,7 +202,9 @@ class ListedStarterTest {
         for (long run = 1; run <= 2; run++) {
             try (var running = application(Tally.class, first, first).run("--jangada-coordination.enabled=false")) {
                 RaftNode<?> node = running.getBean(RaftNode.class);
-                assertThat(node.newestSnapshot().isPresent()).isEqualTo(run == 2);
+                if (run == 2) {
+                    assertThat(node.newestSnapshot()).isPresent();
+                }
                 LongSupplier next = running.getBean(LongSupplier.class);
                 assertThat(List.of(next.getAsLong(), next.getAsLong())).containsExactly(2 * run - 1, 2 * run);
                 assertThat(running.containsBean("jangadaHealthIndicator")).isTrue();

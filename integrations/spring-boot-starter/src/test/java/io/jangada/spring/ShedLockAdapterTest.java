@@ -27,9 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The contract of a {@code LockProvider}. The clock of ShedLock is the time of the group, and tests move it. */
 @Timeout(120)
+@ResourceLock("ClockProvider")
 final class ShedLockAdapterTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -154,6 +156,7 @@ final class ShedLockAdapterTest {
                 .alone()
                 .requestTimeout(Duration.ofSeconds(1))
                 .start()) {
+            Outcomes.until(() -> slow.status().connected());
             LockProvider locks = new ShedLockAdapter(slow, ClockProvider::now, HOUR);
             BlockingQueue<String> changes = new LinkedBlockingQueue<>();
             slow.map("shedlock").listen((key, value) -> changes.add(key + (value == null ? " free" : " taken")));

@@ -228,6 +228,8 @@ final class ScheduledBackupsTest {
         backUp(leader, 0, 1);
 
         RaftNode<String> next = transfer(leader, nodes.get(2));
+        // Until the remaining voter has answered the new leader, a change waits for an election timeout.
+        nodes.get(1).readBarrier().get();
         Outcomes.change(next, new MembershipStep.Remove(NodeId.of(1)));
         backUp(next, 1, 1);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Configuration;
  * names.
  */
 @Timeout(180)
+@ResourceLock("ClockProvider")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ShedLockContractTest {
     private static final Duration HOUR = Duration.ofHours(1);
