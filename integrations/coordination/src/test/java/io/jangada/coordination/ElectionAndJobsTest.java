@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -189,7 +190,10 @@ final class ElectionAndJobsTest {
         assertThat(events.take()).isEqualTo("begins");
         Thread closing = new Thread(first::close);
         closing.start();
-        until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
+        // Until the close has stopped the schedule, the end of this run would start the next one.
+        until(() -> !closing.isAlive()
+                || Stream.of(closing.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("awaitStep")));
         proceed.countDown();
         closing.join();
         assertThat(events).containsExactly("finishes");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -183,10 +184,12 @@ final class ShedLockAdapterTest {
         SimpleLock lock = first.lock(job("a", Duration.ZERO)).orElseThrow();
         Thread closing = new Thread(first::close);
         closing.start();
-        while (closing.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(5);
-        }
-        assertThat(first.lock(job("b", Duration.ZERO))).isEmpty();
+        Outcomes.until(() -> {
+            Optional<SimpleLock> further = first.lock(job("b", Duration.ZERO));
+            further.ifPresent(SimpleLock::unlock);
+            return further.isEmpty();
+        });
+        Outcomes.until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         lock.extend(HOUR, Duration.ZERO).orElseThrow().unlock();
         closing.join();
     }
