@@ -6,6 +6,7 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
+import io.jangada.api.RuntimeSettings;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipAt;
@@ -24,12 +25,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code of docs/library/state-machines.md and its guides with three nodes. */
+/** Runs the code of docs/library/state-machines.md and its guides with real nodes. */
 @Timeout(120)
 final class EmbeddingPageTest {
     private final Path folder;
@@ -42,17 +42,17 @@ final class EmbeddingPageTest {
         this.addresses = FreePorts.addresses(4);
     }
 
-    @BeforeEach
-    void startThree() throws IOException {
+    private void startThree() throws IOException {
         for (int id = 1; id <= 3; id++) {
             maps.add(new ReplicatedMap());
             nodes.add(startOne(id));
         }
+        FixedLeader.await(nodes);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(RaftNode::close);
+        FixedLeader.close(nodes);
     }
 
     private RaftNode<String> startOne(int id) throws IOException {
@@ -61,12 +61,16 @@ final class EmbeddingPageTest {
                 .snapshots(SnapshotPolicy.ON_REQUEST)
                 .snapshotLimits(new SnapshotLimits(5, 1 << 10, 100 << 20))
                 .requestTimeout(Duration.ofMinutes(1))
-                .leaseReads(true);
+                .timing(FixedLeader.timingOf(id));
         for (int other = 1; other <= 3; other++) {
             String address = addresses.get(other - 1);
             builder = other == id ? builder.self(NodeId.of(other), address) : builder.peer(NodeId.of(other), address);
         }
         return builder.start();
+    }
+
+    private static RuntimeSettings patient(RuntimeSettings settings) {
+        return settings.withRequestTimeout(Duration.ofMinutes(1)).withTiming(FixedLeader.timingOf(4));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -96,8 +100,15 @@ final class EmbeddingPageTest {
 
     @Test
     void readsAtEveryLevel() throws Exception {
-        RaftNode<String> node = nodes.get(0);
-        ReplicatedMap map = maps.get(0);
+        ReplicatedMap map = new ReplicatedMap();
+        // Leases forbid a change of the election timeout, so only a single voter is safe from elections.
+        RaftNode<String> node = Jangada.builder(map)
+                .self(NodeId.of(1), addresses.get(0))
+                .inMemory()
+                .requestTimeout(Duration.ofMinutes(1))
+                .leaseReads(true)
+                .start();
+        nodes.add(node);
         // [propose
         CompletableFuture<String> previous = node.propose("greeting=hello".getBytes(StandardCharsets.UTF_8));
         // propose]
@@ -128,6 +139,7 @@ final class EmbeddingPageTest {
 
     @Test
     void aNewNodeGetsTheSnapshotAndReplacesAnother() throws Exception {
+        startThree();
         for (int i = 0; i < 200; i++) {
             assertThat(get(nodes.get(0).propose(command("name" + i + "=text")))).isEmpty();
         }
@@ -144,6 +156,7 @@ final class EmbeddingPageTest {
         Path data = folder.resolve("node4");
         RaftNode<String> fourth = startNew(fourthMap, NodeId.of(4), address, data);
         nodes.add(fourth);
+        fourth.reconfigure(EmbeddingPageTest::patient);
         MembershipAt after = get(replace(nodes.get(0), NodeId.of(3), NodeId.of(4), address));
         assertThat(after.membership().voters()).containsExactly(NodeId.of(1), NodeId.of(2), NodeId.of(4));
         assertThat(get(fourth.read(() -> fourthMap.get("name199")))).isEqualTo("text");
@@ -157,16 +170,14 @@ final class EmbeddingPageTest {
         // join() has no effect now: the folder names the group.
         RaftNode<String> restarted = startNew(again, NodeId.of(4), address, data);
         nodes.set(3, restarted);
+        restarted.reconfigure(EmbeddingPageTest::patient);
         assertThat(get(restarted.read(() -> again.get("name0")))).isEqualTo("other");
     }
 
     @Test
     void leadershipIsTransferred() throws Exception {
-        assertThat(get(nodes.get(0).propose(command("a=b")))).isEmpty();
-        RaftNode<String> node = nodes.stream()
-                .filter(each -> each.status().raft().leads())
-                .findFirst()
-                .orElseThrow();
+        startThree();
+        RaftNode<String> node = nodes.get(FixedLeader.ID - 1);
         // [transfer
         CompletableFuture<NodeId> next = node.transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
         // transfer]
@@ -175,6 +186,7 @@ final class EmbeddingPageTest {
 
     @Test
     void aNodeRestartsFromItsSnapshot() throws Exception {
+        startThree();
         assertThat(get(nodes.get(0).propose(command("a=1")))).isEmpty();
         assertThat(get(nodes.get(0).takeSnapshot()).index()).isPositive();
         assertThat(get(nodes.get(1).propose(command("a=2")))).isEqualTo("1");

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.regex.Matcher;
@@ -32,6 +33,7 @@ final class ObservingPageTest {
                 .self(NodeId.of(1), "localhost:10001")
                 .inMemory()
                 .network(new LocalNetwork())
+                .requestTimeout(Duration.ofMinutes(1))
                 .start()) {
             // [observe
             Observation observation = node.observe(

@@ -43,16 +43,18 @@ final class ReplicatedFilesTest {
             states.add(new ReplicatedFiles(folder.resolve("state-" + id)));
             nodes.add(start(id));
         }
+        FixedLeader.await(nodes);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(RaftNode::close);
+        FixedLeader.close(nodes);
     }
 
     private RaftNode<String> start(int self) throws IOException {
         Jangada<String> builder = Jangada.builder(states.get(self - 1))
                 .directory(data(self))
+                .timing(FixedLeader.timingOf(self))
                 .requestTimeout(Duration.ofMinutes(1))
                 .snapshots(SnapshotPolicy.ON_REQUEST)
                 .snapshotLimits(new SnapshotLimits(5, 1 << 10, 100 << 20));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.jangada.api.error.RaftException;
+import io.jangada.seeds.Seeds;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.cluster.TestCluster;
@@ -54,6 +55,6 @@ class ReplicatedMapTest {
         StateMachineSimulator.of(
                         () -> new SessionStateMachine<>(new ReplicatedMap(), ResultCodec.TEXT),
                         ReplicatedMapTest::randomCommand)
-                .run();
+                .run(1, Seeds.count(10));
     }
 }

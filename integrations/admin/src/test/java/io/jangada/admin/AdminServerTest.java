@@ -1,5 +1,6 @@
 package io.jangada.admin;
 
+import static io.jangada.rig.Outcomes.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.ports.TestCertificate;
 import io.jangada.rig.RealRig;
+import io.jangada.rig.StableLeader;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -44,9 +46,10 @@ final class AdminServerTest {
 
     @Test
     void singleNodesChangeMembersAndLeaders() throws IOException {
-        try (RaftNode<Long> first = single(1).start();
-                RaftNode<Long> second = single(2).join().start();
-                AdminServer one = AdminServer.forNode(first).start("127.0.0.1:0");
+        RaftNode<Long> first = rig.start(single(1).timing(StableLeader.PATIENT));
+        RaftNode<Long> second = rig.start(single(2).timing(StableLeader.PATIENT).join());
+        first.barrier(MINUTE).join();
+        try (AdminServer one = AdminServer.forNode(first).start("127.0.0.1:0");
                 AdminServer two = AdminServer.forNode(second).start("127.0.0.1:0")) {
             GroupAdmin admin = GroupAdmin.of(List.of(endpoint(one), endpoint(two)));
             MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), rig.info(2));
