@@ -3,6 +3,7 @@ package io.jangada.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.seeds.Seeds;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.machine.StateMachineSimulator;
@@ -56,7 +57,7 @@ final class SqliteOrdersTest {
                         () -> new SessionStateMachine<>(new SqliteOrders(), ResultCodec.TEXT),
                         random -> ("item" + random.nextInt(-1, 9)).getBytes(UTF_8))
                 .view(sessions -> ((SqliteOrders) sessions.wrapped()).items())
-                .run(1, 2);
+                .run(1, Seeds.count(2));
         assertThat(summary.restoredSnapshots()).isPositive();
     }
 }
