@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,9 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The contract of a {@code LockProvider}. The clock of ShedLock is the time of the group, and tests move it. */
 @Timeout(120)
+@ResourceLock("ClockProvider")
 final class ShedLockAdapterTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -154,6 +157,7 @@ final class ShedLockAdapterTest {
                 .alone()
                 .requestTimeout(Duration.ofSeconds(1))
                 .start()) {
+            Outcomes.until(() -> slow.status().connected());
             LockProvider locks = new ShedLockAdapter(slow, ClockProvider::now, HOUR);
             BlockingQueue<String> changes = new LinkedBlockingQueue<>();
             slow.map("shedlock").listen((key, value) -> changes.add(key + (value == null ? " free" : " taken")));
@@ -180,10 +184,12 @@ final class ShedLockAdapterTest {
         SimpleLock lock = first.lock(job("a", Duration.ZERO)).orElseThrow();
         Thread closing = new Thread(first::close);
         closing.start();
-        while (closing.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(5);
-        }
-        assertThat(first.lock(job("b", Duration.ZERO))).isEmpty();
+        Outcomes.until(() -> {
+            Optional<SimpleLock> further = first.lock(job("b", Duration.ZERO));
+            further.ifPresent(SimpleLock::unlock);
+            return further.isEmpty();
+        });
+        Outcomes.until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         lock.extend(HOUR, Duration.ZERO).orElseThrow().unlock();
         closing.join();
     }
