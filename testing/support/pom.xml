@@ -12,7 +12,7 @@
 
   <artifactId>jangada-test-support</artifactId>
   <name>Jangada test support</name>
-  <description>Free ports, certificates, seed counts, planted bugs and a time limit for all tests. Not published.</description>
+  <description>Free ports, certificates, seed counts, planted bugs, delays and a time limit for all tests. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -25,6 +25,22 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>
