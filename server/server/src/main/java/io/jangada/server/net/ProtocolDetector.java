@@ -48,7 +48,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (!followsGate && (client == Client.WAITING || gate.state() == State.OPEN)) {
             followsGate = true;
             connection.input().expectHttp2();
-            connection.input().endTimeLimit();
             gate.onChange(context.channel(), () -> followGate(context));
             followGate(context);
         }
@@ -59,6 +58,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             beginHttp2(context);
         } else if (session != null) {
             session.drain();
+        } else {
+            // The client waits for the server. Otherwise, its first frame ends the time limit.
+            connection.input().endTimeLimit();
         }
     }
 

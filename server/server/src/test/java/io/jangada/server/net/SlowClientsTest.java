@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -28,13 +29,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that send the start of something and never its end. A second of the server lasts 15 milliseconds. */
+/** Clients that send the start of something and never its end. The tests let the seconds of the server pass. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class SlowClientsTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ClientBudget budget = new ClientBudget(256 << 20);
     private @Nullable HttpServer server;
 
     /** Answers GET at once, and other requests only if they are late. */
@@ -52,8 +54,6 @@ class SlowClientsTest {
     }
 
     private Socket connect(boolean tls) throws IOException {
-        ClientBudget budget = new ClientBudget(256 << 20);
-        eventLoops.scheduleWithFixedDelay(budget::countSecond, 15, 15, TimeUnit.MILLISECONDS);
         server = HttpServer.start(
                 eventLoops,
                 List.of(new HttpAddress(
@@ -90,8 +90,18 @@ class SlowClientsTest {
     }
 
     /** Returns everything that the server sends until it closes the connection. */
-    private static String readAll(Socket socket) throws IOException {
-        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    private String readAll(Socket socket) throws IOException {
+        Future<?> seconds = passSeconds();
+        try {
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        } finally {
+            seconds.cancel(false);
+        }
+    }
+
+    /** Makes each second last a millisecond. The event loop reads its sockets between two of them. */
+    private Future<?> passSeconds() {
+        return eventLoops.scheduleWithFixedDelay(budget::countSecond, 1, 1, TimeUnit.MILLISECONDS);
     }
 
     @AfterEach
@@ -116,6 +126,7 @@ class SlowClientsTest {
         try (Socket socket = connect(false)) {
             send(socket, "PRI * HTTP/2.0\r\n\r\nSM\r\n");
             assertThat(readAll(socket)).isNotEmpty();
+            assertThat(budget.refusals(Limit.REQUEST_TIME)).isOne();
         }
     }
 
@@ -141,6 +152,7 @@ class SlowClientsTest {
         try (Socket socket = connect(false)) {
             socket.getOutputStream()
                     .write(new Http2Frames().begin().headers(1, "KV/Put").toByteArray());
+            Future<?> _ = passSeconds();
             String received = "";
             while (!received.contains("late\n")) {
                 int next = socket.getInputStream().read();
