@@ -11,10 +11,12 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
+import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.RocksEngine;
 import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.model.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,7 +63,6 @@ class DivergentMemberTest {
         third.close();
         changeValue(folder.resolve("n3").resolve("kv"));
         cluster.start(2);
-        assertThat(valueOn(2)).isEqualTo("evil");
         AlarmMember alarm = awaitAlarm();
         StatusResponse status = awaitErrors();
         assertThat(alarm.getMemberID()).isEqualTo(status.getHeader().getMemberId());
@@ -89,6 +90,11 @@ class DivergentMemberTest {
             engine.write(batch);
             engine.flush();
         }
+        // A member that runs can raise the alarm before the first read.
+        try (KeyValueStore changed = KeyValueStore.onDisk(store)) {
+            var read = io.jangada.kv.model.RangeRequest.of(Bytes.wrap(KEY.toByteArray()), Bytes.EMPTY);
+            assertThat(changed.range(read).kvs().getFirst().value()).isEqualTo(Bytes.of("evil"));
+        }
     }
 
     private AlarmMember awaitAlarm() throws InterruptedException {
@@ -108,15 +114,14 @@ class DivergentMemberTest {
 
     /** Waits until the member itself has applied the alarm. */
     private StatusResponse awaitErrors() throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        StatusResponse status;
-        do {
-            status = cluster.endpoint(2).maintenance().status(StatusRequest.getDefaultInstance());
-            if (status.getErrorsCount() == 0) {
-                Thread.sleep(20);
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (true) {
+            StatusResponse status = cluster.endpoint(2).maintenance().status(StatusRequest.getDefaultInstance());
+            if (status.getErrorsList().toString().contains("CORRUPT") || System.nanoTime() > deadline) {
+                return status;
             }
-        } while (status.getErrorsCount() == 0 && System.nanoTime() < deadline);
-        return status;
+            Thread.sleep(20);
+        }
     }
 
     private String valueOn(int server) {

@@ -92,8 +92,8 @@ class JoiningTest {
         try (TestServers servers = new TestServers(folder, 3, peerFiles("peer", authority, "127.0.0.1"))) {
             servers.start(0, 1, 2);
             servers.endpoint(0).kv().put(PutRequest.newBuilder().setKey(KEY).build());
-            long old =
-                    await(servers, 2, member -> member.getClientURLsCount() > 0).getID();
+            servers.awaitAnnouncements(0);
+            long old = await(servers, 2, member -> true).getID();
             servers.stop(2);
             Map<Setting, String> erased = existing("erased");
             assertRejected(servers, erased, "has already run with another data folder");
@@ -130,8 +130,8 @@ class JoiningTest {
         try (TestServers servers = new TestServers(folder, 3, Map.of())) {
             assertRejected(servers, existing("first"), "no member has answered");
             servers.start(0, 1, 2);
-            long founder =
-                    await(servers, 2, member -> member.getClientURLsCount() > 0).getID();
+            servers.awaitAnnouncements(0);
+            long founder = await(servers, 2, member -> true).getID();
             servers.stop(2);
             assertRejected(servers, existing("first"), "has already run with another data folder");
 

@@ -42,9 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LeasesWithFullBudgetTest {
     private final ThreeServers cluster;
 
-    /** With one thread there is one connection. */
-    private final ClientFactory connection =
-            ClientFactory.builder().workerGroup(1).build();
+    /** A factory has one connection to a server. */
+    private final ClientFactory connection = ClientFactory.builder().build();
 
     LeasesWithFullBudgetTest(@TempDir Path folder) throws IOException {
         this.cluster = new ThreeServers(folder);
@@ -90,7 +89,7 @@ class LeasesWithFullBudgetTest {
             await(() -> remainingSeconds(other, abandoned) <= 0);
         }
 
-        assertThat(renewals.read(30, TimeUnit.SECONDS).getTTL()).isEqualTo(2);
+        assertThat(renewals.read(60, TimeUnit.SECONDS).getTTL()).isEqualTo(2);
         assertThat(write.get().hasHeader()).isTrue();
         await(() -> remainingSeconds(other, abandoned) < 0);
         renewals.cancel("done", null);
@@ -119,7 +118,7 @@ class LeasesWithFullBudgetTest {
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - deadline).isNegative();
             Thread.sleep(50);

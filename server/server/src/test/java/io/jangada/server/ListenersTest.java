@@ -45,7 +45,7 @@ class ListenersTest {
     }
 
     @Test
-    void eachAddressServesOnlyItsRequests() throws IOException {
+    void eachAddressServesOnlyItsRequests() throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.take(3);
         int grpc = ports.get(0);
         int http = ports.get(1);
@@ -60,6 +60,10 @@ class ListenersTest {
             assertThat(members(grpc)).hasSize(1);
             assertThat(request(tcp(grpc), "GET /health")).contains(" 404 ", "--listen-client-http-urls");
             assertThat(request(tcp(http), "POST /v3/cluster/member/list")).contains(" 200 ", "peerURLs");
+            // A member serves reads a moment before it is ready.
+            while (request(tcp(metrics), "GET /readyz").startsWith("HTTP/1.1 503 ")) {
+                Thread.sleep(10);
+            }
             for (String path : List.of("/metrics", "/health", "/livez", "/readyz")) {
                 assertThat(request(tcp(metrics), "GET " + path)).startsWith("HTTP/1.1 200 ");
             }

@@ -47,7 +47,7 @@ public final class TestMember implements AutoCloseable {
         node = new FakeNode<>(members[0], store);
         become(9, members);
         LeaderWatch watch = new LeaderWatch(node);
-        Duration second = Duration.ofSeconds(1);
+        Duration minute = Duration.ofMinutes(1);
         ClientBudget budget = ClientBudget.ofThisMachine();
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, 100, Clock.SYSTEM);
         ClusterView view = new ClusterView(
@@ -63,15 +63,15 @@ public final class TestMember implements AutoCloseable {
                 new ReadPool(1, 1),
                 new AccessControl(
                         store,
-                        Tokens.of(TokenSettings.simple(second), budget),
+                        Tokens.of(TokenSettings.simple(minute), budget),
                         true,
                         () -> CompletableFuture.completedFuture(true)),
                 new ServerLimits(
-                        second,
-                        second,
+                        minute,
+                        minute,
                         1_000_000,
                         100,
-                        second,
+                        minute,
                         WebOrigins.NONE,
                         quotaBytes,
                         128,

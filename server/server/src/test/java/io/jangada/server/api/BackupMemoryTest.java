@@ -30,8 +30,7 @@ class BackupMemoryTest {
             }
             port.store().batchApplied(ROLES);
 
-            try (ClientFactory connection =
-                    ClientFactory.builder().workerGroup(1).build()) {
+            try (ClientFactory connection = ClientFactory.builder().build()) {
                 Iterator<SnapshotResponse> unread = port.client()
                         .factory(connection)
                         .build(MaintenanceGrpc.MaintenanceBlockingStub.class)

@@ -37,8 +37,8 @@ import io.jangada.kv.model.Permission;
 import io.jangada.server.api.call.ReadPool;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -103,17 +103,17 @@ class CostlyReadsTest {
 
     @Test
     @Tag("slow")
-    void aReadThatTimesOutLeavesTheQueue() throws InterruptedException {
+    void aReadThatTimesOutLeavesTheQueue() {
         block(threads.small());
-        Future<RangeResponse> late = async.range(FIRST);
-        await("a queued read", () -> !threads.small().getQueue().isEmpty());
-        assertThatThrownBy(late::get).hasMessageContaining("too many requests");
+        KVGrpc.KVBlockingStub hasty =
+                port.clientWithDeadline(Duration.ofSeconds(1)).build(KVGrpc.KVBlockingStub.class);
+        assertThatThrownBy(() -> hasty.range(FIRST)).hasMessageContaining("too many requests");
         assertThat(threads.small().getQueue()).isEmpty();
     }
 
     /** The timer of a read refers to its request. */
     @Test
-    void aReadThatTheQueueRejectsLeavesNoTimer() throws InterruptedException {
+    void aReadThatTheQueueRejectsLeavesNoTimer() {
         block(threads.small());
         while (threads.small().getQueue().remainingCapacity() > 0) {
             threads.small().execute(() -> {});
@@ -211,7 +211,7 @@ class CostlyReadsTest {
 
     @Test
     void aReadEndsWhenItsCallIsCanceled() throws InterruptedException {
-        startAndPause().cancel(true);
+        startAndPause(async).cancel(true);
         // The server sees the cancellation before the next call of the connection.
         get();
         assertEndsAtOnce();
@@ -219,20 +219,21 @@ class CostlyReadsTest {
 
     @Test
     @Tag("slow")
-    void aRunningReadOutlastsTheRequestTimeoutWhileItsClientWaits() throws Exception {
-        Future<TxnResponse> late = startAndPause();
-        Thread.sleep(port.backend().limits().requestTimeout().toMillis());
+    void aRunningReadOutlastsItsDeadlineWhileItsClientWaits() throws Exception {
+        Duration timeout = Duration.ofSeconds(5);
+        Future<TxnResponse> late = startAndPause(port.clientWithDeadline(timeout).build(KVGrpc.KVFutureStub.class));
+        Thread.sleep(timeout);
         released.countDown();
         assertThat(late.get().getResponsesCount()).isEqualTo(128);
     }
 
-    private Future<TxnResponse> startAndPause() throws InterruptedException {
+    private Future<TxnResponse> startAndPause(KVGrpc.KVFutureStub client) throws InterruptedException {
         atEachValue = () -> {
             if (valuesRead.get() == 2 * KEYS) {
                 Uninterruptibles.awaitUninterruptibly(released);
             }
         };
-        Future<TxnResponse> call = async.txn(repeated(SORTED, 128));
+        Future<TxnResponse> call = client.txn(repeated(SORTED, 128));
         await("a running read", () -> valuesRead.get() == 2 * KEYS);
         return call;
     }
@@ -270,14 +271,16 @@ class CostlyReadsTest {
         AuthGrpc.AuthFutureStub auth = AuthGrpc.newFutureStub(channel);
         AuthUserAddRequest.Builder user = AuthUserAddRequest.newBuilder().setPassword("secret");
         List<Future<?>> calls = new ArrayList<>();
-        for (int i = 0; i < 900; i++) {
+        port.beforeDedicatedTask = () -> Uninterruptibles.awaitUninterruptibly(released);
+        for (int i = 0; i < 50; i++) {
             calls.add(auth.userAdd(user.setName("u" + i).build()));
         }
         get();
-        Collections.reverse(calls);
         calls.forEach(call -> call.cancel(true));
+        get();
+        released.countDown();
         auth.userAdd(user.setName("last").build()).get();
-        assertThat(port.store().auth().users()).doesNotContainKey("u895");
+        assertThat(port.store().auth().users()).containsOnlyKeys("last");
     }
 
     private void get() {
@@ -290,9 +293,7 @@ class CostlyReadsTest {
     }
 
     private void block(ThreadPoolExecutor pool) {
-        for (int i = 0; i < pool.getMaximumPoolSize(); i++) {
-            pool.execute(() -> Uninterruptibles.awaitUninterruptibly(released));
-        }
+        TestPort.block(pool, released);
     }
 
     private Engine countingEngine() {

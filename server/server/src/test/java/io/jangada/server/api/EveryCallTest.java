@@ -54,9 +54,8 @@ class EveryCallTest {
     private final TestPort port = new TestPort();
     private final AtomicInteger connections = new AtomicInteger();
 
-    /** With one thread, all calls share one connection. */
+    /** All calls share one connection. */
     private final ClientFactory connection = ClientFactory.builder()
-            .workerGroup(1)
             .connectionPoolListener(new ConnectionPoolListenerWrapper(ConnectionPoolListener.noop()) {
                 @Override
                 public void connectionOpen(
@@ -83,7 +82,7 @@ class EveryCallTest {
         port.node().lead(NodeId.NONE, 4);
         port.node().failNext(new NotLeaderException(NodeId.NONE));
         ListenableFuture<PutResponse> waiting = calls.put(PUT);
-        assertThat(kv.range(SERIALIZABLE).getCount()).isZero();
+        FrameClient.await(() -> port.node().calls() > 0);
         Thread stop = new Thread(port::stopAfterAllCalls, "stop");
         stop.start();
         assertThatThrownBy(() -> {
@@ -101,7 +100,7 @@ class EveryCallTest {
     void aCallThatNeedsMoreThanTwoSecondsFailsWhenTheServerStops() throws Exception {
         port.node().hangNext();
         ListenableFuture<PutResponse> hanging = calls.put(PUT);
-        assertThat(kv.range(SERIALIZABLE).getCount()).isZero();
+        FrameClient.await(() -> port.node().calls() > 0);
         port.stop();
         assertThatThrownBy(hanging::get)
                 .cause()

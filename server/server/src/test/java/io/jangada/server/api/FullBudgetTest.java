@@ -20,6 +20,7 @@ import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.Limit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,6 +28,8 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,15 +169,17 @@ class FullBudgetTest {
         others.close();
     }
 
-    /** The read waits for the ten seconds of the limit {@code memory_wait}. */
+    /** The read reaches the limit {@code memory_wait}, whose time passes faster here. */
     @Test
     @Tag("slow")
     void aReadWithoutMemoryIsRejected() {
         put("k");
+        port.memory().tickWith(CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS));
         Charge others = useAllMemory();
         assertThatThrownBy(() -> kv.range(
                         RangeRequest.newBuilder().setKey(WATCH.getKey()).build()))
                 .hasMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+        assertThat(port.memory().refusals(Limit.MEMORY_WAIT)).isOne();
         others.close();
     }
 }

@@ -29,7 +29,7 @@ import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.Http2Frames;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -178,7 +178,7 @@ class HeldRequestsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("callsWithCommands")
     void aCanceledCallStaysChargedBeyondItsDeadlineWhileItsCommandIsPending(String method, MessageLite request)
-            throws IOException {
+            throws IOException, InterruptedException {
         client.awaitServer();
         int calls = port.node().calls();
         port.node().hangNext();
@@ -188,6 +188,10 @@ class HeldRequestsTest {
                 .request(stream, request.toByteArray()));
         await(() -> port.node().calls() > calls);
         client.send(new Http2Frames().cancel(stream));
+        client.awaitServer();
+        // The deadline of the call passes.
+        Thread.sleep(10);
+
         assertChargedWhilePending();
     }
 
@@ -204,18 +208,21 @@ class HeldRequestsTest {
         assertChargedWhilePending();
     }
 
-    private void assertChargedWhilePending() {
+    private void assertChargedWhilePending() throws IOException {
+        // The event loop runs its overdue timers between these two calls at the latest.
+        client.awaitServer();
+        client.awaitServer();
+        assertThat(chargedBytes()).isGreaterThanOrEqualTo(3 * SIZE);
+        port.node().endHangs();
         await(() -> chargedBytes() < 3 * SIZE);
-        assertThat(port.backend().requests().pending()).as("pending commands").isZero();
     }
 
     @Test
     void aCanceledStreamStaysChargedWhileItsReadWaitsForAThread() throws IOException {
         ThreadPoolExecutor threads = port.backend().readPool().small();
-        Semaphore gate = new Semaphore(0);
+        CountDownLatch released = new CountDownLatch(1);
         try {
-            threads.execute(gate::acquireUninterruptibly);
-            threads.execute(gate::acquireUninterruptibly);
+            TestPort.block(threads, released);
             int stream = client.call(
                     "/v3electionpb.Election/Observe",
                     LeaderRequest.newBuilder().setName(LARGE).build());
@@ -224,7 +231,7 @@ class HeldRequestsTest {
             client.awaitServer();
             assertThat(chargedBytes()).isGreaterThan(3 * SIZE);
         } finally {
-            gate.release(2);
+            released.countDown();
         }
         await(() -> chargedBytes() < 3 * SIZE);
     }

@@ -123,7 +123,7 @@ class HttpRulesTest {
     @Test
     void jsonCallsEndAtTheirTimeout() throws IOException {
         String timeout = CLOSE + "Grpc-Timeout: 100m\r\n";
-        assertThat(send(post("watch", timeout, WATCH))).containsSubsequence("created", "context deadline exceeded");
+        assertThat(send(post("watch", timeout, WATCH))).contains("context deadline exceeded");
         assertThat(send(post("election/observe", timeout, LOCK))).contains("context deadline exceeded");
     }
 

@@ -27,6 +27,7 @@ import io.jangada.server.api.LeaseRenewals.Renewal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -221,13 +222,26 @@ class LeaseServiceTest {
 
     /** The member never applies the first command, so only a repetition can renew the lease. */
     @Test
-    void aRenewalIsRepeatedWhileItsOwnerWaits() throws InterruptedException {
+    void aRenewalIsRepeatedWhileItsOwnerWaits() {
         grant(7, 30);
         Lease granted = port.store().leases().find(7);
         port.node().hangNext();
         renew(7);
-        assertThat(renewed.end()).isEqualTo("UNAVAILABLE etcdserver: request timed out");
-        assertThat(port.store().leases().find(7)).isNotNull().isNotEqualTo(granted);
+        FrameClient.await(() -> !Objects.equals(port.store().leases().find(7), granted));
+        assertThat(port.store().leases().find(7)).isNotNull();
+    }
+
+    @Test
+    void aRenewalThatIsNeverAppliedTimesOut() throws InterruptedException {
+        try (TestPort hasty = new TestPort(Duration.ofMillis(100))) {
+            hasty.node().hangNext();
+            Received<LeaseKeepAliveResponse> responses = new Received<>();
+            hasty.client()
+                    .build(LeaseGrpc.LeaseStub.class)
+                    .leaseKeepAlive(responses)
+                    .onNext(LeaseKeepAliveRequest.newBuilder().setID(7).build());
+            assertThat(responses.end()).isEqualTo("UNAVAILABLE etcdserver: request timed out");
+        }
     }
 
     private LeaseGrantResponse grant(long id, long ttl) {

@@ -70,6 +70,7 @@ class ManyResponsesTest {
             for (Socket socket : sockets) {
                 socket.close();
             }
+            port.node().endHangs();
             MemoryLimitsTest.awaitFree(budget);
         }
     }
@@ -89,8 +90,9 @@ class ManyResponsesTest {
         LeaderRequest request =
                 LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build();
         for (int i = 0; i < CLIENTS; i++) {
-            Socket _ = call("/v3electionpb.Election/Leader", request.toByteArray());
+            beginRead("/v3electionpb.Election/Leader", request.toByteArray());
         }
+
         assertBoundedUntilClientsAreRevoked();
     }
 
@@ -104,7 +106,7 @@ class ManyResponsesTest {
                         .hasHeader())
                 .isTrue();
         for (int i = 0; i < CLIENTS; i++) {
-            Socket _ = call("Auth/RoleList", new byte[0]);
+            beginRead("Auth/RoleList", new byte[0]);
         }
         assertBoundedUntilClientsAreRevoked();
     }
@@ -161,20 +163,17 @@ class ManyResponsesTest {
         port.node().hangNext();
         Socket socket = connect();
         Http2Frames frames = new Http2Frames().begin().get(1, "/health").cancel(1);
-        long startNanos = System.nanoTime();
         socket.getOutputStream()
                 .write(frames.headers(3, "Watch/Watch")
                         .request(3, WATCH.toByteArray())
                         .toByteArray());
         awaitMessage(socket);
-        boolean charged = budget.usedBytes(Use.WORK) > 10 << 10;
-        Duration passed = Duration.ofNanos(System.nanoTime() - startNanos);
-        assertThat(charged || passed.compareTo(port.backend().limits().requestTimeout()) > 0)
-                .isTrue();
+        assertThat(budget.usedBytes(Use.WORK)).isGreaterThan(10 << 10);
     }
 
     @Test
     void aConnectionGetsOneShortResponseWhileTheBudgetIsFull() throws IOException, InterruptedException {
+        port.tolerateSlowClients();
         Http2Frames frames = new Http2Frames().begin().setting((char) 4, 1);
         Socket socket = connect();
         Charge others = fillBudget();
@@ -217,7 +216,7 @@ class ManyResponsesTest {
         RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
         Http2Frames frames = new Http2Frames().begin().setting((char) 4, Integer.MAX_VALUE);
         for (int i = 0; i < 20; i++) {
-            frames.headers(2 * i + 1, "KV/Range").request(2 * i + 1, get.toByteArray());
+            addRead(frames, 2 * i + 1, "KV/Range", get.toByteArray());
         }
         connect().getOutputStream().write(frames.toByteArray());
         await("a revoked call", () -> budget.refusals(Limit.STALLED_CLIENT) > 0);
@@ -310,6 +309,17 @@ class ManyResponsesTest {
                         .request(1, request)
                         .toByteArray());
         return socket;
+    }
+
+    private void beginRead(String method, byte[] request) throws IOException {
+        Http2Frames frames = new Http2Frames().begin();
+        addRead(frames, 1, method, request);
+        connect().getOutputStream().write(frames.toByteArray());
+    }
+
+    /** A canceled read stays charged until its deadline, and each test waits until all memory is free. */
+    private static void addRead(Http2Frames frames, int stream, String method, byte[] request) {
+        frames.headers(stream, method, "grpc-timeout", "5S").request(stream, request);
     }
 
     private Socket connect() throws IOException {

@@ -25,6 +25,7 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.server.net.BudgetTime;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.Limit;
@@ -65,9 +66,8 @@ class MemoryLimitsTest {
     /** A response may use 28 MiB, that is, pairs of 14 MiB, because each pair exists twice. */
     private final TestPort port = new TestPort(new ClientBudget(32 * MIB));
 
-    /** With one thread there is one connection, and requests arrive in the order in which they were sent. */
-    private final ClientFactory connection =
-            ClientFactory.builder().workerGroup(1).build();
+    /** A factory has one connection to a server, and requests arrive in the order in which they were sent. */
+    private final ClientFactory connection = ClientFactory.builder().build();
 
     private final KVGrpc.KVBlockingStub kv = port.client().factory(connection).build(KVGrpc.KVBlockingStub.class);
 
@@ -89,7 +89,7 @@ class MemoryLimitsTest {
 
     /** Executes 16 reads of 6 MiB at once. On a slow machine, the last ones can reach their deadline. */
     private void readConcurrently(RangeRequest request) throws Exception {
-        tolerateSlowClients();
+        port.tolerateSlowClients();
         fill(6);
         ExecutorService threads = Executors.newFixedThreadPool(16);
         List<CompletableFuture<String>> readers = new ArrayList<>();
@@ -195,12 +195,14 @@ class MemoryLimitsTest {
         fill(10);
         SplitHttpResponse untaken = web().execute(HttpRequest.of(
                         headers("KV/Range").toBuilder()
-                                .add("grpc-timeout", "1S")
+                                .add("grpc-timeout", "5S")
                                 .build(),
                         HttpData.wrap(message(request.toByteArray()))))
                 .split();
         assertThat(untaken.headers().join().get("grpc-status")).isNull();
         assertThat(port.memory().usedBytes(Use.WORK)).isGreaterThanOrEqualTo(memoryBytes);
+        // The client gets three seconds after its deadline.
+        BudgetTime.pass(port.memory(), 5 + 3);
         assertAllMemoryFree();
         assertThatThrownBy(() -> untaken.body().collect().join()).hasMessageContaining("RST_STREAM");
         // The store can be closed only if no read uses it.
@@ -232,7 +234,9 @@ class MemoryLimitsTest {
             request.write(HttpData.wrap(prefix(2 * MIB - 5)));
             begun.add(request);
         }
+        FrameClient.await(() -> port.memory().usedBytes(Use.REQUESTS) >= 100_000);
         fill(1);
+
         assertThat(port.memory().usedBytes(Use.REQUESTS)).isBetween(100_000L, 400_000L);
         assertThat(port.memory().refusals(Limit.STALLED_CLIENT)).isZero();
         begun.forEach(HttpRequestWriter::abort);
@@ -242,7 +246,7 @@ class MemoryLimitsTest {
     /** The client sends all requests at the same speed, unless flow control stops some. */
     @Test
     void concurrentLargeWritesOfOneConnectionWait() throws Exception {
-        tolerateSlowClients();
+        port.tolerateSlowClients();
         KVGrpc.KVFutureStub stub = port.client().factory(connection).build(KVGrpc.KVFutureStub.class);
         PutRequest put = PutRequest.newBuilder()
                 .setKey(bytes("a"))
@@ -253,11 +257,6 @@ class MemoryLimitsTest {
             assertThat(write.get()).isNotNull();
         }
         assertAllMemoryFree();
-    }
-
-    /** Makes the time of the budget pass 20 times slower. A busy machine can pause a client for over a second. */
-    private void tolerateSlowClients() {
-        port.memory().tickWith(CompletableFuture.delayedExecutor(20 * ClientBudget.TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void fill(int values) {

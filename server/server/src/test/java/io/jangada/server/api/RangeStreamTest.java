@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -160,16 +160,14 @@ class RangeStreamTest {
     void aRangeThatHasWaitedForMemoryReleasesTheExcess() throws InterruptedException {
         fill();
         ThreadPoolExecutor large = port.backend().readPool().large();
-        Semaphore blocked = new Semaphore(0);
-        for (int i = 0; i < large.getMaximumPoolSize(); i++) {
-            large.execute(blocked::acquireUninterruptibly);
-        }
+        CountDownLatch released = new CountDownLatch(1);
+        TestPort.block(large, released);
         Iterator<RangeStreamResponse> parts = kv.rangeStream(ALL);
         ManyResponsesTest.await("a large read", () -> !large.getQueue().isEmpty());
         try (Charge others = requireNonNull(port.memory().open(InetAddress.getLoopbackAddress(), Runnable::run))
                 .charge(limit -> {})) {
             others.add(Use.WORK, 32 * MIB);
-            blocked.release(large.getMaximumPoolSize());
+            released.countDown();
             ManyResponsesTest.await("a waiting range", port.memory()::hasWaiting);
         }
         parts.next();
@@ -180,7 +178,8 @@ class RangeStreamTest {
     @Test
     void aClientThatLeavesReleasesTheStore() throws InterruptedException {
         fill();
-        kv.rangeStream(ALL).next();
+        // A canceled call stays charged until its deadline.
+        kv.withDeadlineAfter(5, TimeUnit.SECONDS).rangeStream(ALL).next();
         channel.shutdownNow();
         MemoryLimitsTest.awaitFree(port.memory());
         closeStore();

@@ -77,6 +77,6 @@ final class Received<T> implements StreamObserver<T> {
 
     private Item<T> poll() throws InterruptedException {
         Item<T> next = all.poll(60, TimeUnit.SECONDS);
-        return Objects.requireNonNull(next, "nothing was received within 20 s");
+        return Objects.requireNonNull(next, "nothing was received within a minute");
     }
 }

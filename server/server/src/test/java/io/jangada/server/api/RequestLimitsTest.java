@@ -229,6 +229,7 @@ class RequestLimitsTest {
 
     @Test
     void writesOfMoreThanTheBudgetWait() throws Exception {
+        port.tolerateSlowClients();
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<String>> responses = new ArrayList<>();
         String body = "{\"key\":\"YQ==\",\"value\":\"" + "AAAA".repeat(50_000) + "\"}";

@@ -22,6 +22,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -40,6 +41,8 @@ class SecretsTest {
         Logger ours = loggers.getLogger("io.jangada");
         Level before = ours.getLevel();
         ListAppender<ILoggingEvent> log = new ListAppender<>();
+        // The port can still log while the test reads the lines.
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         // They leave out messages that other tests have repeated.
         List<TurboFilter> filters = List.copyOf(loggers.getTurboFilterList());
@@ -91,7 +94,7 @@ class SecretsTest {
     }
 
     /** Returns the loggers when they exist: another thread may be creating them. */
-    private static LoggerContext loggers() {
+    static LoggerContext loggers() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         while (factory instanceof SubstituteLoggerFactory) {
             Thread.onSpinWait();

@@ -120,7 +120,7 @@ class ServicesTest {
 
     /** Each call has its own connection, because the client stops all calls of a connection if one is not read. */
     private BackupCall startBackup() {
-        ClientFactory connection = ClientFactory.builder().workerGroup(1).build();
+        ClientFactory connection = ClientFactory.builder().build();
         return new BackupCall(
                 connection,
                 port.client()
@@ -245,11 +245,8 @@ class ServicesTest {
     void aWriteWaitsForALeaderUntilTheClientsDeadline() {
         port.node().lead(NodeId.NONE, 4);
         port.node().failNext(new NotLeaderException(NodeId.NONE));
-        // The client only announces the deadline, so that it waits for an answer that a busy machine delays.
-        KVGrpc.KVBlockingStub hasty = port.client()
-                .responseTimeout(Duration.ZERO)
-                .setHeader("grpc-timeout", "500m")
-                .build(KVGrpc.KVBlockingStub.class);
+        KVGrpc.KVBlockingStub hasty =
+                port.clientWithDeadline(Duration.ofMillis(500)).build(KVGrpc.KVBlockingStub.class);
         assertError(() -> hasty.put(WRITE), "UNAVAILABLE etcdserver: no leader");
     }
 

@@ -13,19 +13,21 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Permission;
 import io.jangada.server.api.call.TimedCall;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests the log line of a slow request. */
 @Tag("slow")
 class SlowRequestTest {
-    private final TestPort port = new TestPort();
-    private final Logger log = (Logger) LoggerFactory.getLogger(TimedCall.class);
+    /** A request that takes more than a second is slow. */
+    private final TestPort port = new TestPort(Duration.ofMillis(1_100));
+
+    private final Logger log = SecretsTest.loggers().getLogger(TimedCall.class);
     private final List<TurboFilter> filters = List.copyOf(log.getLoggerContext().getTurboFilterList());
     private final CompletableFuture<String> line = new CompletableFuture<>();
 

@@ -1,6 +1,6 @@
 package io.jangada.server.api;
 
-import com.linecorp.armeria.client.ClientFactory;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import io.jangada.api.ClusterId;
@@ -38,15 +38,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A client port on a free port of this machine, with a store in memory and a {@link FakeNode}. */
 public final class TestPort implements AutoCloseable {
     static final NodeId SELF = NodeId.of(0x11);
     static final NodeId OTHER = NodeId.of(0x22);
 
+    private static final Duration PATIENT = Duration.ofMinutes(1);
+
     private final KeyValueStore store;
     private final FakeNode<KvResponse> node;
-    private final ReadPool readPool = new ReadPool(2, 100);
+    private final ReadPool readPool = newReadPool();
     private final ClientBudget memory;
     private final AccessControl access;
     private final Backend backend;
@@ -54,6 +60,8 @@ public final class TestPort implements AutoCloseable {
 
     /** True if all members run this release. */
     volatile boolean upgraded = true;
+    /** Runs first on each thread for a backup or for password hashes. */
+    volatile Runnable beforeDedicatedTask = () -> {};
 
     public TestPort() {
         this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT);
@@ -69,20 +77,35 @@ public final class TestPort implements AutoCloseable {
         this(memory, WebOrigins.NONE, BackupSettings.DEFAULT);
     }
 
+    /** Creates a port for the tests of this time limit. Other ports give a request a minute. */
+    public TestPort(Duration requestTimeout) {
+        this(
+                ClientBudget.ofThisMachine(),
+                WebOrigins.NONE,
+                BackupSettings.DEFAULT,
+                KeyValueStore.inMemory(),
+                requestTimeout);
+    }
+
     TestPort(BackupSettings backups) {
         this(ClientBudget.ofThisMachine(), WebOrigins.NONE, backups);
     }
 
     /** Creates a port that uses and closes this store. */
     TestPort(KeyValueStore store) {
-        this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT, store);
+        this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT, store, PATIENT);
     }
 
     private TestPort(ClientBudget memory, WebOrigins webOrigins, BackupSettings backups) {
-        this(memory, webOrigins, backups, KeyValueStore.inMemory());
+        this(memory, webOrigins, backups, KeyValueStore.inMemory(), PATIENT);
     }
 
-    private TestPort(ClientBudget memory, WebOrigins webOrigins, BackupSettings backups, KeyValueStore store) {
+    private TestPort(
+            ClientBudget memory,
+            WebOrigins webOrigins,
+            BackupSettings backups,
+            KeyValueStore store,
+            Duration requestTimeout) {
         this.store = store;
         this.node = new FakeNode<>(SELF, store);
         this.memory = memory;
@@ -96,7 +119,7 @@ public final class TestPort implements AutoCloseable {
         ClusterView clusterView = new ClusterView(
                 new ClusterId(0xcafe), SELF, () -> node.status().raft().membership());
         ServerLimits limits = new ServerLimits(
-                Duration.ofSeconds(5),
+                requestTimeout,
                 Duration.ofSeconds(1),
                 1_572_864,
                 100,
@@ -134,6 +157,32 @@ public final class TestPort implements AutoCloseable {
                 TlsSettings.NONE,
                 null,
                 activity -> null);
+    }
+
+    private ReadPool newReadPool() {
+        ReadPool pool = new ReadPool(2, 100);
+        Executor dedicated = task -> pool.dedicated().execute(() -> {
+            beforeDedicatedTask.run();
+            task.run();
+        });
+        return new ReadPool(pool.small(), pool.large(), pool.parts(), pool.wholeStore(), dedicated);
+    }
+
+    /** Occupies all threads of a pool until the latch opens. Returns when the queue of the pool is empty. */
+    static void block(ThreadPoolExecutor pool, CountDownLatch released) {
+        CountDownLatch started = new CountDownLatch(pool.getMaximumPoolSize());
+        for (int i = 0; i < pool.getMaximumPoolSize(); i++) {
+            pool.execute(() -> {
+                started.countDown();
+                Uninterruptibles.awaitUninterruptibly(released);
+            });
+        }
+        Uninterruptibles.awaitUninterruptibly(started);
+    }
+
+    /** Makes the time of the budget pass 20 times slower. A busy machine can pause a client for over a second. */
+    void tolerateSlowClients() {
+        memory.tickWith(CompletableFuture.delayedExecutor(20 * ClientBudget.TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /** Returns two members in a group with this identity. */
@@ -189,10 +238,12 @@ public final class TestPort implements AutoCloseable {
 
     /** Returns the builder of a gRPC client that uses HTTP/2 from the start, as etcd's clients do. */
     public GrpcClientBuilder client() {
-        return GrpcClients.builder("gproto+h2c://" + authority())
-                .factory(ClientFactory.ofDefault())
-                .responseTimeout(Duration.ofSeconds(60))
-                .maxResponseLength(0);
+        return GrpcClients.builder("gproto+h2c://" + authority()).maxResponseLength(0);
+    }
+
+    /** Returns a client that only announces its deadline, so that it gets a response that a busy machine delays. */
+    GrpcClientBuilder clientWithDeadline(Duration timeout) {
+        return client().responseTimeout(Duration.ZERO).setHeader("grpc-timeout", timeout.toMillis() + "m");
     }
 
     /** Stops the port without waiting for calls in progress, which would get two seconds. */

@@ -183,9 +183,7 @@ class UnaryCallTest {
                         ClientListeners.MAX_STREAMS)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
                 memory);
-        return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())
-                .responseTimeout(Duration.ofSeconds(10))
-                .build(KVGrpc.KVBlockingStub.class);
+        return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port()).build(KVGrpc.KVBlockingStub.class);
     }
 
     /** Returns a message whose encoding fails, as if no buffer memory were free. */

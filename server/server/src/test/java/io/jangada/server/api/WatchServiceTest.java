@@ -416,7 +416,7 @@ class WatchServiceTest {
     void aClientThatDoesNotReadCostsLittleMemoryAndDelaysNobody() throws InterruptedException {
         Received<WatchResponse> slow = new Received<>();
         CompletableFuture<ClientCallStreamObserver<WatchRequest>> slowCall = new CompletableFuture<>();
-        try (ClientFactory connection = ClientFactory.builder().workerGroup(1).build()) {
+        try (ClientFactory connection = ClientFactory.builder().build()) {
             port.client()
                     .factory(connection)
                     .build(WatchGrpc.WatchStub.class)

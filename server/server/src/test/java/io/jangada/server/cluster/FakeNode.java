@@ -7,6 +7,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.error.TransferFailedException;
@@ -45,6 +46,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     private final List<Consumer<NodeStatus>> listeners = new CopyOnWriteArrayList<>();
     private final Deque<Supplier<CompletableFuture<?>>> scripted = new ArrayDeque<>();
     private final Deque<Supplier<CompletableFuture<?>>> scriptedChanges = new ArrayDeque<>();
+    private final List<CompletableFuture<?>> hanging = new ArrayList<>();
     private final NodeId self;
     private NodeStatus.Health health = NodeStatus.Health.RUNNING;
     private @Nullable Throwable failure;
@@ -106,9 +108,22 @@ public final class FakeNode<R> implements RaftNode<R> {
         scriptedChanges.add(() -> CompletableFuture.completedFuture(winner));
     }
 
-    /** Makes the next proposal or read barrier never complete. */
+    /** Makes the next proposal or read barrier wait for {@link #endHangs}. */
     public synchronized void hangNext() {
-        scripted.add(CompletableFuture::new);
+        scripted.add(() -> {
+            hanging.add(new CompletableFuture<>());
+            return hanging.getLast();
+        });
+    }
+
+    /** Fails the proposals and read barriers that hang. Later ones succeed. */
+    public void endHangs() {
+        List<CompletableFuture<?>> ended;
+        synchronized (this) {
+            scripted.clear();
+            ended = List.copyOf(hanging);
+        }
+        ended.forEach(future -> future.completeExceptionally(new NodeClosedException("the test has ended the wait")));
     }
 
     /** Changes leader and term and notifies all listeners. */

@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.error.OverloadedException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
@@ -82,7 +81,8 @@ class LeaseExpiryTest {
     @Test
     void aFailedRevocationIsRepeated() {
         pass(9);
-        node.failNext(new OverloadedException("full"));
+        // After an overload, the request itself would be repeated, at a real time.
+        node.failNext(new IllegalStateException("the revocation fails"));
         pass(2);
         assertThat(store.leases().ids()).containsExactly(7L);
         pass(4);

@@ -39,6 +39,7 @@ class ConsoleAccessTest {
         settings.put(Setting.DATA_DIR, folder.resolve("data").toString(), "test");
         settings.put(Setting.LISTEN_CLIENT_URLS, "http://127.0.0.1:0", "test");
         settings.put(Setting.LISTEN_PEER_URLS, "http://127.0.0.1:0", "test");
+        settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
         given.forEach((setting, value) -> settings.put(setting, value, "test"));
         return ConfigReader.read(null, settings, Map.of());
     }

@@ -125,7 +125,7 @@ class ClientTlsTest {
     }
 
     private static long count(ClientPort port, ServerTrust trust) {
-        return ServerEndpoint.parse("https://127.0.0.1:" + port.number(), trust, Duration.ofSeconds(20))
+        return ServerEndpoint.parse("https://127.0.0.1:" + port.number(), trust, Duration.ofSeconds(60))
                 .kv()
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("a"))
@@ -345,6 +345,7 @@ class ClientTlsTest {
         SSLContext context = TlsCredentials.newContext(null, TlsCredentials.trustOf(folder.resolve("ca.crt")));
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
         socket.setReceiveBufferSize(4 << 10);
+        socket.setTcpNoDelay(true);
         socket.setSoTimeout(60_000);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.number()));
         socket.startHandshake();

@@ -21,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -102,9 +103,11 @@ class HealthProbesTest {
         assertThat(get("/livez")).isEqualTo("200 ok\n");
         assertThat(get("/readyz?exclude=data_corruption&exclude=serializable_read&exclude=non_learner"))
                 .isEqualTo("503 [-]linearizable_read failed: etcdserver: too many requests\n");
-        port.node().hangNext();
-        assertThat(get("/readyz/linearizable_read"))
-                .isEqualTo("503 [-]linearizable_read failed: etcdserver: request timed out\n");
+        try (TestPort hasty = new TestPort(Duration.ofMillis(100))) {
+            hasty.node().hangNext();
+            assertThat(get(hasty, "/readyz/linearizable_read"))
+                    .isEqualTo("503 [-]linearizable_read failed: etcdserver: request timed out\n");
+        }
     }
 
     @Test
@@ -157,19 +160,23 @@ class HealthProbesTest {
     void otherMethodsAreRejected() throws Exception {
         for (String path : List.of("/livez", "/readyz", "/readyz/non_learner")) {
             HttpResponse<String> posted =
-                    client.send(request(path).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString());
+                    client.send(request(port, path).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString());
             assertThat(posted.statusCode()).isEqualTo(405);
             assertThat(posted.headers().firstValue("allow")).hasValue("GET");
         }
     }
 
-    /** Returns the status and the body. */
     private String get(String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = client.send(request(path).GET().build(), BodyHandlers.ofString());
+        return get(port, path);
+    }
+
+    /** Returns the status and the body. */
+    private String get(TestPort server, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = client.send(request(server, path).GET().build(), BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
     }
 
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://" + port.authority() + path));
+    private static HttpRequest.Builder request(TestPort server, String path) {
+        return HttpRequest.newBuilder(URI.create("http://" + server.authority() + path));
     }
 }

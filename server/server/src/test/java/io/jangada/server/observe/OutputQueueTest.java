@@ -11,9 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests an output whose reader stops and continues. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated("all queues of the process count their dropped lines together")
 class OutputQueueTest {
     @Test
     void aBlockedOutputKeepsTheFirstLinesAndCountsTheOthers() {
