@@ -69,6 +69,7 @@ final class ArchiveRig implements AutoCloseable {
 
     ArchiveKeys publicKeys = ArchiveKeys.NONE;
     ArchiveKeys secretKeys = ArchiveKeys.NONE;
+    Duration interval = Duration.ofMillis(100);
     Duration fullInterval = Duration.ofDays(1);
     Duration retention = Duration.ZERO;
     long bufferBytes = 1 << 30;
@@ -102,17 +103,25 @@ final class ArchiveRig implements AutoCloseable {
         RigMember() throws IOException {}
 
         RigMember start() throws IOException {
+            objects.away = false;
+            return startWriter();
+        }
+
+        RigMember startInOutage() throws IOException {
+            objects.away = true;
+            return startWriter();
+        }
+
+        private RigMember startWriter() throws IOException {
             ArchiveSettings settings = settings();
             recording = new RecordingStore(store, settings);
-            objects.away = false;
             catchUp();
             writer = new ArchiveThreads(settings, recording, this, objects);
             return this;
         }
 
         ArchiveSettings settings() {
-            return new ArchiveSettings(
-                    url(), publicKeys, Duration.ofMillis(100), fullInterval, retention, buffer, bufferBytes, 0);
+            return new ArchiveSettings(url(), publicKeys, interval, fullInterval, retention, buffer, bufferBytes, 0);
         }
 
         private void catchUp() {

@@ -32,6 +32,9 @@ import org.junit.jupiter.api.Test;
 
 /** The writers of several members, with faults of members and of the store. */
 final class ArchiveWriterTest extends WithRigs {
+    /** The interval for tests that wait for the check of the archive, which runs after every 60 intervals. */
+    private static final Duration SHORT_INTERVAL = Duration.ofMillis(10);
+
     private final Random random = new Random(50);
 
     @Test
@@ -229,6 +232,7 @@ final class ArchiveWriterTest extends WithRigs {
     @Test
     void aDeletedArchiveOrSegmentIsFollowedByAFullBackup() throws IOException {
         ArchiveRig rig = rig();
+        rig.interval = SHORT_INTERVAL;
         RigMember leader = rig.leader();
         for (int i = 0; i < 2; i++) {
             rig.put("key", "value" + i);
@@ -299,6 +303,7 @@ final class ArchiveWriterTest extends WithRigs {
     @Test
     void theRetentionMakesRoomInAFullStore() throws IOException {
         ArchiveRig rig = rig();
+        rig.interval = SHORT_INTERVAL;
         rig.fullInterval = Duration.ofMillis(200);
         RigMember leader = rig.leader();
         ArchiveRig.await(() -> rig.timeline().spans().get(0).fulls().size() > 1, () -> "a second full backup");

@@ -56,8 +56,7 @@ final class TimelinesTest extends WithRigs {
     void aCopyOfTheDataFoldersLeavesTheTimelineOfTheOriginal() throws IOException {
         ArchiveRig original = rig();
         ArchiveRig copy = rig();
-        RigMember copied = copy.add().start();
-        copied.objects.away = true;
+        RigMember copied = copy.add().startInOutage();
         RigMember leader = original.leader();
         for (ArchiveRig rig : List.of(original, copy)) {
             rig.put("key", rig.equals(copy) ? "2" : "1");
