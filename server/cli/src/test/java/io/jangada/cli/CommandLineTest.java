@@ -230,6 +230,7 @@ class CommandLineTest {
     void leadershipIsTransferredByName() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 2)) {
             String both = "--endpoints=" + cluster.endpoint(0) + "," + cluster.endpoint(1);
+            cluster.awaitClientUrls();
             succeeds("status", both);
             succeeds("transfer", both, "n2");
             succeeds("transfer", both, "n2");

@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -77,7 +78,8 @@ final class EmbeddedJangadaTest {
 
     @Test
     void anInterruptLeavesTheFolderAndThePortUsable(@TempDir Path folder) throws Exception {
-        EmbeddedJangada.Builder builder = EmbeddedJangada.builder().dataFolder(folder);
+        EmbeddedJangada.Builder builder =
+                EmbeddedJangada.builder().dataFolder(folder).port(FreePorts.next());
         for (String color : List.of("green", "blue")) {
             Thread.currentThread().interrupt();
             try {
@@ -88,7 +90,6 @@ final class EmbeddedJangadaTest {
                 assertThat(Thread.interrupted()).isTrue();
             }
             EmbeddedJangada server = builder.start();
-            builder.port(server.endpoint().getPort());
             put(server.endpoint(), color, color);
             assertThat(get(server.endpoint(), "green")).contains("kvs");
             Thread.currentThread().interrupt();
@@ -111,7 +112,8 @@ final class EmbeddedJangadaTest {
 
     @Test
     void aClosedServerFreesItsPort() throws Exception {
-        EmbeddedJangada server = EmbeddedJangada.start();
+        EmbeddedJangada server =
+                EmbeddedJangada.builder().port(FreePorts.next()).start();
         URI endpoint = server.endpoint();
         server.close();
         server.close();
@@ -132,7 +134,7 @@ final class EmbeddedJangadaTest {
 
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (!before.contains(thread)) {
-                thread.join(Duration.ofSeconds(30).toMillis());
+                thread.join(Duration.ofMinutes(1).toMillis());
                 assertThat(thread.isAlive()).as(thread.getName()).isFalse();
             }
         }

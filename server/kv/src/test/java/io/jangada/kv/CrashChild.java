@@ -10,6 +10,9 @@ import java.util.Random;
 
 /** A process that applies commands to a store until it is killed. Each command depends only on its index. */
 final class CrashChild {
+    /** The store is durable after each run of this many commands. */
+    static final int COMMANDS_PER_FLUSH = 500;
+
     private CrashChild() {}
 
     public static void main(String[] args) throws IOException {
@@ -21,7 +24,7 @@ final class CrashChild {
                 store.batchApplied(index);
                 System.out.println(index);
             }
-            if (random.nextInt(700) == 0) {
+            if (index % COMMANDS_PER_FLUSH == 0) {
                 store.batchApplied(index);
                 store.flush();
             }

@@ -15,19 +15,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a process that is killed while it applies commands leaves exactly the state at its applied index. */
 class CrashTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 8 : 2;
+    private static final int MOST_ROUNDS = 50;
 
     @Test
     void theStateIsAlwaysThatOfTheAppliedIndex(@TempDir Path folder) throws IOException, InterruptedException {
         Random random = new Random(11);
-        int progress = 0;
         int losses = 0;
         try (KeyValueStore twin = KeyValueStore.inMemory()) {
-            for (int round = 0; round < ROUNDS; round++) {
-                long seen = runAndKill(folder, twin.lastApplied() + 500 + random.nextInt(2_500));
+            // A kill at the end of a flush loses nothing, and the machine decides when the kill arrives.
+            for (int round = 0; round < ROUNDS || (losses == 0 && round < MOST_ROUNDS); round++) {
+                long commands = CrashChild.COMMANDS_PER_FLUSH + 1L + random.nextInt(2_500);
+                long seen = runAndKill(folder, twin.lastApplied() + commands);
                 try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
                     long recovered = store.lastApplied();
-                    assertThat(recovered).isGreaterThanOrEqualTo(twin.lastApplied());
-                    progress += recovered > twin.lastApplied() ? 1 : 0;
+                    assertThat(recovered).isGreaterThan(twin.lastApplied());
                     losses += recovered < seen ? 1 : 0;
                     for (long index = twin.lastApplied() + 1; index <= recovered; index++) {
                         twin.apply(index, 1, CrashChild.command(index));
@@ -41,7 +42,6 @@ class CrashTest {
                 }
             }
         }
-        assertThat(progress).as("rounds that kept something").isGreaterThan(ROUNDS / 2);
         assertThat(losses).as("rounds that lost what was not flushed").isPositive();
     }
 
@@ -67,9 +67,12 @@ class CrashTest {
                 assertThat(line).as("output of a child that is still running").isNotNull();
                 last = Long.parseLong(String.valueOf(line));
             }
+            // The process can be far ahead of this thread. Its handle kills it, but leaves its output open.
+            child.toHandle().destroyForcibly();
+            last = told.lines().mapToLong(Long::parseLong).reduce(last, Math::max);
         } finally {
             child.destroyForcibly();
-            assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(child.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
         return last;
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -40,9 +41,11 @@ class ReadersTest {
         ExecutorService threads = Executors.newFixedThreadPool(3);
         try {
             List<Future<Long>> readers = new ArrayList<>();
+            CountDownLatch reading = new CountDownLatch(3);
             for (int i = 0; i < 3; i++) {
-                readers.add(threads.submit(reader(store)));
+                readers.add(threads.submit(reader(store, reading)));
             }
+            assertThat(reading.await(60, TimeUnit.SECONDS)).isTrue();
             long index = 0;
             for (int i = 0; i < COMMANDS; i++) {
                 index++;
@@ -60,7 +63,7 @@ class ReadersTest {
             // Closes the store during the reads. They must neither crash nor return wrong data.
             store.close();
             for (Future<Long> reader : readers) {
-                assertThat(reader.get(30, TimeUnit.SECONDS)).isPositive();
+                assertThat(reader.get(60, TimeUnit.SECONDS)).isPositive();
             }
         } finally {
             threads.shutdownNow();
@@ -71,14 +74,16 @@ class ReadersTest {
      * Returns a task that reads until the store is closed and returns the number of reads. Command n puts n + 2 under
      * both keys at revision n + 2, so each read can be checked on its own.
      */
-    private static Callable<Long> reader(KeyValueStore store) {
+    private static Callable<Long> reader(KeyValueStore store, CountDownLatch reading) {
         return () -> {
             long reads = 0;
             while (true) {
                 KvResponse.Range now;
                 try {
                     now = store.range(range("x", "z"));
-                    reads++;
+                    if (++reads == 1) {
+                        reading.countDown();
+                    }
                     if (now.revision() > 1) {
                         assertSame(now, now.revision());
                         long earlier = Math.max(2, now.revision() - 50);

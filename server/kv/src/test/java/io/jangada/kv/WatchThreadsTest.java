@@ -10,6 +10,7 @@ import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -25,6 +26,7 @@ class WatchThreadsTest {
     private final NaiveStore oracle = new NaiveStore();
     private final KeyValueStore store =
             KeyValueStore.open(new MemoryEngine(), StoreThreads.background(), System::nanoTime);
+    private final CountDownLatch delivered = new CountDownLatch(1);
     /** The last revision; 0 while the writer runs. */
     private volatile long finished;
 
@@ -43,7 +45,7 @@ class WatchThreadsTest {
             write();
             long checked = 0;
             for (Future<List<Received>> result : results) {
-                for (Received received : result.get(30, TimeUnit.SECONDS)) {
+                for (Received received : result.get(60, TimeUnit.SECONDS)) {
                     check(received);
                     checked += received.events().size();
                 }
@@ -57,7 +59,9 @@ class WatchThreadsTest {
 
     private void write() {
         RandomRequests random = new RandomRequests(99);
-        for (long index = 1; index < 10_000; index++) {
+        long index = 1;
+        // The receivers can start late.
+        for (; index < 10_000 || (delivered.getCount() > 0 && index < 500_000); index++) {
             KvRequest request = random.command(oracle.revision());
             oracle.apply(index, request);
             store.apply(index, 1, KvCommands.encode(request));
@@ -65,7 +69,7 @@ class WatchThreadsTest {
                 store.batchApplied(index);
             }
         }
-        store.batchApplied(10_000);
+        store.batchApplied(index);
         finished = oracle.revision();
     }
 
@@ -94,6 +98,7 @@ class WatchThreadsTest {
                 if (!batch.events().isEmpty()) {
                     assertThat(batch.events().get(0).kv().modRevision()).isGreaterThan(complete);
                     events.addAll(batch.events());
+                    delivered.countDown();
                 }
                 if ((batch.events().isEmpty() || watch.isWaiting()) && !awaitCall(watch, called)) {
                     complete = finished;

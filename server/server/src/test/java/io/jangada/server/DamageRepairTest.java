@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -149,6 +150,7 @@ class DamageRepairTest {
     void aLeaderWhoseSnapshotIsDamagedTooGetsTheStateFromAnotherMember() throws IOException {
         try (TestServers servers = new TestServers(folder, 3, SHORT_LOG)) {
             servers.start(0, 1, 2);
+            servers.awaitAnnouncements(0);
             fill(servers.address(0));
             awaitSharedFile(servers, 0);
             servers.stop(0);
@@ -168,6 +170,7 @@ class DamageRepairTest {
     void aLeaderFindsDamageWhenItSendsItsSnapshot() throws IOException {
         try (TestServers servers = new TestServers(folder, 3, SHORT_LOG)) {
             servers.start(0, 1, 2);
+            servers.awaitAnnouncements(0);
             await("a snapshot of files", () -> hasSnapshotOfFiles(servers, 0));
             lead(servers, 0);
             servers.stop(2);
@@ -365,16 +368,13 @@ class DamageRepairTest {
     private static void lead(TestServers servers, int member) {
         await("the member to be ready", () -> isReady(servers.address(member)));
         long id = status(servers.address(member)).getHeader().getMemberId();
-        for (int other = 0; other < 3; other++) {
-            if (other != member && leads(servers.address(other))) {
-                call(
-                        servers.address(other),
-                        channel -> MaintenanceGrpc.newBlockingStub(channel)
-                                .moveLeader(MoveLeaderRequest.newBuilder()
-                                        .setTargetID(id)
-                                        .build()));
-            }
-        }
+        AtomicInteger leader = new AtomicInteger(member);
+        await("a leader", () -> leads(servers.address(leader.updateAndGet(last -> (last + 1) % 3))));
+        call(
+                servers.address(leader.get()),
+                channel -> MaintenanceGrpc.newBlockingStub(channel)
+                        .moveLeader(
+                                MoveLeaderRequest.newBuilder().setTargetID(id).build()));
         await("the leadership", () -> leads(servers.address(member)));
     }
 
