@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.admin.AdminServer;
 import io.jangada.api.StateMachine;
 import io.jangada.cli.Main;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.LogPosition;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
@@ -172,7 +171,6 @@ final class ObjectCommandTest {
 
     private <S> Replicated<S> alone(Replicated.Builder<S> builder, @Nullable Path backup) throws Exception {
         stopAll();
-        builder.node(node -> node.timing(Timing.ofMillis(10, 50, 100)));
         if (backup != null) {
             builder.node(node -> node.initialState(backup));
         }
