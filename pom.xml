@@ -402,6 +402,7 @@
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${jangada.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
+              <jangada.excluded.tags>${jangada.excluded.tags}</jangada.excluded.tags>
               <jangada.long>${jangada.long}</jangada.long>
               <jangada.seeds.percent>${jangada.seeds.percent}</jangada.seeds.percent>
               <jangada.test.limit>${jangada.test.limit}</jangada.test.limit>

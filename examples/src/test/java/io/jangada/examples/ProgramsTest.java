@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example as three processes, one of which is killed and started again. */
 @Timeout(120)
-@Tag("slow")
+@Tag("process")
 final class ProgramsTest {
     private final Path folder;
 

@@ -11,7 +11,6 @@ import io.jangada.testkit.cluster.TestCluster;
 import io.jangada.testkit.machine.StateMachineSimulator;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a state machine on real nodes in one JVM. The page docs/library/state-machines.md explains these tests. */
@@ -49,7 +48,6 @@ class ReplicatedMapTest {
                 .run();
     }
 
-    @Tag("slow")
     @Test
     void replicasStayEqualWithSessions() {
         StateMachineSimulator.of(

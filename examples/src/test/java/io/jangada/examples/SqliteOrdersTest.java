@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class SqliteOrdersTest {
     @Test
-    @Tag("slow")
+    @Tag("process")
     void everyOrderSurvivesKillsAndAnErasedMember(@TempDir Path folder) throws Exception {
         List<String> items = new ArrayList<>();
         try (ExampleGroup group = new ExampleGroup(SqliteOrders.class, folder)) {

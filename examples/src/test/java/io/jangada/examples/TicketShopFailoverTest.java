@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shop as three processes, and kills its leaders while buyers compete for the same seats. */
 @Timeout(120)
-@Tag("slow")
+@Tag("process")
 final class TicketShopFailoverTest {
     private static final int KILLS = 2;
     private static final int SEATS_PER_KILL = 60;

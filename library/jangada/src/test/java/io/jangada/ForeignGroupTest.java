@@ -18,14 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that was the only member of a group cannot join another group: their logs must never mix. */
 @Timeout(120)
-@Tag("slow")
 class ForeignGroupTest {
     private static final NodeId TWO = NodeId.of(2);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another part of the program fills the heap for a while. Each node then works, or reports that it has failed. */
-@Tag("slow")
+@Tag("process")
 class FullHeapTest {
     private static volatile @Nullable Object filling;
 

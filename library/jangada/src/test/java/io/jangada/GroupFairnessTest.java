@@ -24,14 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Slow and greedy groups do not stop the other groups of their host. */
 @Timeout(120)
-@Tag("slow")
 class GroupFairnessTest {
     private static final int COMMAND_BYTES = 64 << 10;
     private static final long MEMORY_BYTES = 2 << 20;

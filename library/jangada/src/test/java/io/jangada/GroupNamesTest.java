@@ -40,7 +40,6 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -167,7 +166,6 @@ class GroupNamesTest {
     }
 
     @Test
-    @Tag("slow")
     void eachLogStatementAboutOneGroupCanNameIt() throws IOException {
         // A format may consist of several literals.
         Pattern unnamed = Pattern.compile("LOG\\.(info|warn|error)\\(\\s*+(?!inGroup\\(|\"[^;]*?[Gg]roup \\{})");

@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The id and the folder of a host belong to all its groups, so no message about one group may advise to drop them. */
 @Timeout(60)
 @Isolated
-@Tag("slow")
 class HostAdviceTest {
     private static final GroupId GROUP = new GroupId(77);
     /** A pause of the machine must not end a leadership. */

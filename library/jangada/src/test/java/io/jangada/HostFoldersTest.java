@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -127,7 +126,6 @@ class HostFoldersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
     void aRemovalThatHasWaitedInVainForASnapshotCanBeRepeated(boolean frozen) throws IOException {
         CompletableFuture<Boolean> began = new CompletableFuture<>();
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Instances in a process whose names come from a file. Only Linux has all addresses 127.0.x.y. */
 @Timeout(120)
-@Tag("slow")
 @EnabledOnOs(OS.LINUX)
+@Tag("process")
 class HostNamesTest {
     private static final String LOGGING =
             "<configuration><appender name='c' class='ch.qos.logback.core.ConsoleAppender'>"

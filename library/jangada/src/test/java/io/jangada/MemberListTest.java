@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -122,7 +121,6 @@ class MemberListTest {
     }
 
     @Test
-    @Tag("slow")
     void aGroupWithIdsTakesAListAndGrowsAndShrinks() throws Exception {
         nodes.put(0, rig.start(rig.node(1, new Lines()).directory(rig.path("0-0"))));
         writeWhenReady();
@@ -148,7 +146,6 @@ class MemberListTest {
     }
 
     @Test
-    @Tag("slow")
     void aLostQuorumAndNewAddressesNeedASetting() throws Exception {
         start(list(3), 0, 1, 2);
         writeWhenReady();

@@ -18,7 +18,6 @@ import io.jangada.rig.RealRig;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the replicas of a group between hosts with real folders and sockets. */
 @Timeout(120)
-@Tag("slow")
 class MovingReplicasTest {
     private static final GroupId GROUP = new GroupId(7);
     private static final byte[] LINE = {'a'};

@@ -11,7 +11,6 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica learns of its removal although all members that it knows have left too. */
 @Timeout(120)
-@Tag("slow")
 class OrphanTest {
     private static final GroupId GROUP = new GroupId(7);
 

@@ -22,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Erased nodes with unchanged settings found no second group while node 1 knows the first one. Over TCP. */
 @Timeout(120)
-@Tag("slow")
 class SecondGroupTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final GroupId GROUP = new GroupId(7);

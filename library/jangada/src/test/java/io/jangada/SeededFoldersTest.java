@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * </ul>
  */
 @Timeout(120)
-@Tag("slow")
 class SeededFoldersTest {
     @RegisterExtension
     final RealRig rig = RealRig.local();

@@ -26,7 +26,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -162,7 +161,6 @@ class SnapshotMistakesTest {
     }
 
     @Test
-    @Tag("slow")
     void aHangingSnapshotIsLoggedAndFreesTheFolderWhenItReturns() throws Exception {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         CompletableFuture<Boolean> begun = new CompletableFuture<>();

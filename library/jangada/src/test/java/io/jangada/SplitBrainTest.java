@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with ids whose settings or initial states differ, over TCP. */
 @Timeout(180)
-@Tag("slow")
 class SplitBrainTest {
     @RegisterExtension
     final RealRig rig = RealRig.overTcp();

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Observes the folder syncs of a host with {@code strace}, because simulated disks have no parent folders. */
-@Tag("release")
 @Timeout(120)
+@Tag("process")
 class SystemEnvironmentTest {
     private static final String STRACE = "/usr/bin/strace";
 

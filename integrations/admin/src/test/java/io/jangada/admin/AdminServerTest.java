@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -107,7 +106,6 @@ final class AdminServerTest {
     }
 
     @Test
-    @Tag("slow")
     void onlyAnAdministratorMayCall(@TempDir Path folder) throws IOException {
         TestCertificate authority = TestCertificate.authority("ca");
         Path authorities = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());

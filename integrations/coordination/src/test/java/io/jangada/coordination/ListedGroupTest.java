@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -119,7 +118,6 @@ final class ListedGroupTest {
     }
 
     @Test
-    @Tag("slow")
     void membersWithTlsAcceptClientsOnlyWithTls() throws Exception {
         TestCertificate signer = TestCertificate.authority("ca");
         TestCertificate own = signer.issue("n");
@@ -172,7 +170,6 @@ final class ListedGroupTest {
     }
 
     @Test
-    @Tag("slow")
     void aRecoveryNeedsNoRestartAndEndsAllLeases() throws Exception {
         Coordination survivor = start(instance(0, list(2)));
         Coordination lost =

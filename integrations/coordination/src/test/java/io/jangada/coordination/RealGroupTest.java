@@ -26,7 +26,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members with folders and ports, and remote clients. The time to live is too long to end during a test. */
 @Timeout(180)
-@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class RealGroupTest {
     @RegisterExtension

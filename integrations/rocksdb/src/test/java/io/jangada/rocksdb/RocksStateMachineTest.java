@@ -117,7 +117,7 @@ final class RocksStateMachineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("process")
     void killsAtRandomMomentsLeaveTheStateOfOneCommit(@TempDir Path folder) throws Exception {
         Random random = new Random(49);
         for (int kill = 0; kill < 8; kill++) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ final class RocksStoreTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same path", "symbolic link", "hard link", "class loader"})
+    @Tag("process")
     void aRejectedOpenKeepsTheLock(String way, @TempDir Path parent) throws Exception {
         assumeFalse(OS.WINDOWS.isCurrentOs() && way.equals("symbolic link"), "needs a privilege");
         Path folder = parent.resolve("store");

@@ -34,7 +34,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -490,7 +489,6 @@ class CoordinationStarterTest {
     }
 
     @Test
-    @Tag("slow")
     void membersAndClientsUseTheCurrentSslBundle(@TempDir Path folder) throws Exception {
         List<String> addresses = FreePorts.addresses(3);
         SslBundle renewed = bundle();

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +42,6 @@ import org.springframework.context.event.EventListener;
 
 /** Starts real applications with the properties {@code jangada-group.*}. */
 @Timeout(180)
-@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ListedStarterTest {
     private final int firstPort = FreePorts.takeRange(4);

@@ -12,11 +12,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every test and scenario that the documentation names exists. */
-@Tag("slow")
 class PagesTest {
     private static final Path HOUSE = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");

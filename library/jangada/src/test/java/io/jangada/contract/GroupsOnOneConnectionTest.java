@@ -42,7 +42,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,7 +83,6 @@ class GroupsOnOneConnectionTest {
     }
 
     @Test
-    @Tag("slow")
     void aBacklogOfOneGroupCausesNoElectionInAnother(@TempDir Path folder) throws Exception {
         start(folder, Timing.ofMillis(200, 3_000, 4_500));
         long term = orders.get(0).status().raft().term();

@@ -11,12 +11,14 @@ import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The name of a new pod can resolve after its start. Only a JVM of its own can read names from a file. */
 @Timeout(120)
+@Tag("process")
 class LateVoterNameTest {
     private static final List<String> VOTERS = List.of("shop-2.peers:7000");
 

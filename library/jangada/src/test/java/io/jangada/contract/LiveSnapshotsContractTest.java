@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -156,7 +155,6 @@ class LiveSnapshotsContractTest {
     }
 
     @Test
-    @Tag("slow")
     void requestsEndByTheirDeadlinesAndTheLogNamesTheRemedy() throws Exception {
         Live machine = new Live(false);
         RaftNode<String> node = start(machine);

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -140,7 +139,6 @@ class MovedMemberTest {
     }
 
     @Test
-    @Tag("slow")
     void aGroupRestartsOverATransportThatNeverEndsAQuestion() throws Exception {
         start(3);
         rig.stopAll();

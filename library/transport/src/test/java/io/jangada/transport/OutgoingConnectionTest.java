@@ -29,7 +29,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -240,7 +239,6 @@ class OutgoingConnectionTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void aPeerThatReadsSlowlyKeepsItsConnection(boolean epoll) throws Exception {
         assumeTrue(!epoll || NetThreads.epollAvailable());
         int size = 16 << 20;

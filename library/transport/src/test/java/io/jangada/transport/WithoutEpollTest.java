@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Netty looks for epoll once in each process, so each case has its own process. */
 @Timeout(120)
+@Tag("process")
 class WithoutEpollTest {
     @ParameterizedTest
     @CsvSource({"netty-transport-native-epoll, cannot load its native library", "epoll-4, io/netty/channel/epoll"})

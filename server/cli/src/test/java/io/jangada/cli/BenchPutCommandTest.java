@@ -6,7 +6,6 @@ import io.jangada.ports.FreePorts;
 import io.jangada.server.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,7 +13,6 @@ class BenchPutCommandTest {
     private final TestTerminal terminal = new TestTerminal();
 
     @Test
-    @Tag("slow")
     void theClientsShareTheCountAndTheWarmUpIsNotMeasured(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 1)) {
             String endpoints = "--endpoints=" + cluster.endpoint(0);

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -77,7 +76,6 @@ class CertsCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void serversUseTheCertificatesForTheirConnections() throws Exception {
         certs("init");
         for (String name : List.of("n1", "n2", "n3")) {
@@ -98,7 +96,6 @@ class CertsCommandTest {
 
     /** The server runs on the loopback address instead of the one in its settings. */
     @Test
-    @Tag("slow")
     void theSetUpInTheErrorAboutOpenPortsWorks() throws Exception {
         List<Integer> ports = FreePorts.take(2);
         Map<Setting, String> flags = new HashMap<>(Map.of(

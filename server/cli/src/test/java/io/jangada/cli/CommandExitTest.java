@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the process of a command ends. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
+@Tag("process")
 final class CommandExitTest {
     private static final int AFTER_SIGTERM = 128 + 15;
 

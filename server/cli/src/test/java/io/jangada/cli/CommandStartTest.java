@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests which libraries the process of a command starts. */
+@Tag("process")
 final class CommandStartTest {
     @Test
     void aClientLoadsNeitherLogbackNorNativeCode(@TempDir Path folder) throws Exception {

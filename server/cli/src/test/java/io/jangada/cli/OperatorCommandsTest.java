@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands that replace etcdctl, backups in pipes, and wrong ports, with one real server. */
 @Isolated("replaces System.in and System.out")
-@Tag("slow")
 class OperatorCommandsTest {
     private final TestTerminal terminal = new TestTerminal();
     private final Path folder;

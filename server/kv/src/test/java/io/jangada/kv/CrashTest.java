@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a process that is killed while it applies commands leaves exactly the state at its applied index. */
+@Tag("process")
 class CrashTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 8 : 2;
     private static final int MOST_ROUNDS = 50;

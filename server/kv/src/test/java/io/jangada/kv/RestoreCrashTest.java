@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restores in separate processes: killed during the restore, and with little memory. */
+@Tag("process")
 class RestoreCrashTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 6 : 3;
     private static final int MOST_ROUNDS = 200;
@@ -74,7 +75,6 @@ class RestoreCrashTest {
 
     /** Restores 150,000 keys with 120 MB of values in a process whose heap is less than half of that. */
     @Test
-    @Tag("slow")
     void memoryDoesNotGrowWithTheState(@TempDir Path folder) throws IOException, InterruptedException {
         Process child = start("-Xmx48m", List.of("large", folder.toString()));
         try (BufferedReader told = output(child)) {

@@ -24,13 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connects to a real server with certificates of its authority, whose names are allowed or not. */
-@Tag("slow")
 class AllowedNamesTest {
     private static final Duration DAY = Duration.ofDays(1);
 

@@ -48,14 +48,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Flips bits in the files of running servers, which must repair their stores if there is another copy of the data. */
-@Tag("slow")
 class DamageRepairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int KEYS = 200;

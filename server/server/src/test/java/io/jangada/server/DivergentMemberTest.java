@@ -23,12 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests with three real servers that one of them finds out that its data is not that of the others. */
-@Tag("slow")
 class DivergentMemberTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("b");
     private static final RangeRequest GET =

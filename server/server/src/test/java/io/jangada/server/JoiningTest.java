@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,6 @@ class JoiningTest {
     }
 
     @Test
-    @Tag("slow")
     void aPlainClusterGetsASecretMemberByMemberAndThenAdmitsOnlyItsHolders() throws Exception {
         Secrets.create(folder.resolve("secret"));
         Secrets.create(folder.resolve("other"));

@@ -33,12 +33,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests with three real servers that no lease ends while its renewal waits for memory on a follower. */
-@Tag("slow")
 class LeasesWithFullBudgetTest {
     private final ThreeServers cluster;
 

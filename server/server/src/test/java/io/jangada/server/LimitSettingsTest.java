@@ -17,12 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends requests to real servers whose limits are raised. */
-@Tag("slow")
 class LimitSettingsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

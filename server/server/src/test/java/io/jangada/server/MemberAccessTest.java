@@ -10,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,6 @@ class MemberAccessTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    @Tag("slow")
     void aMemberJoinsAndAnswersOnlyUsersAndOnlyWithItsData(@TempDir Path folder) throws Exception {
         try (TestServers servers = new TestServers(folder, 2, Map.of())) {
             servers.start(0, Map.of(Setting.INITIAL_CLUSTER, "n1=" + servers.peerUrl(0)));
@@ -65,7 +63,6 @@ class MemberAccessTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberThatNeverHadALeaderHasNoDataAfterARestart(@TempDir Path folder) throws Exception {
         Map<Setting, String> fast = Map.of(
                 Setting.REQUEST_TIMEOUT, "1000", Setting.ELECTION_TIMEOUT, "100", Setting.HEARTBEAT_INTERVAL, "10");

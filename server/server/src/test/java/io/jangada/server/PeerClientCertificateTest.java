@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts real servers that have one certificate only for servers and another only for clients. */
 @Timeout(120)
-@Tag("slow")
 class PeerClientCertificateTest {
     private static final Duration VALIDITY = Duration.ofDays(365);
     private static final String HOST = "127.0.0.1";

@@ -18,13 +18,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts the leader again and again while clients write to all members. */
-@Tag("slow")
 @Timeout(240)
 class RollingRestartTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If a change moves a counter on purpose, put the new value here. The margin is for updates of Java 25. */
-@Tag("slow")
 @EnabledOnJre(JRE.JAVA_25)
+@Tag("process")
 final class RequestCountsTest {
     @Test
     void commandsAndReadsKeepTheirCosts(@TempDir Path folder) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("process")
 final class MeasuredProcessTest {
     @Test
     void aNodeThatCannotStartReportsItsReason(@TempDir Path folder) throws IOException {
@@ -24,7 +25,6 @@ final class MeasuredProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeWithoutMemoryEndsAndReportsThat(@TempDir Path folder) throws Exception {
         try (Cluster cluster = Cluster.start(node(), 1, folder, Duration.ZERO)) {
             assertThatIOException()

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ final class BenchTest {
     }
 
     @Test
+    @Tag("process")
     void aTerminatedBenchmarkEndsItsServers() throws IOException {
         assumeFalse(OS.WINDOWS.isCurrentOs(), "needs SIGTERM");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Decoded rows are several times as large as their JSON, so a state within its limit may not fit the heap. */
-@Tag("release")
 @Timeout(180)
+@Tag("process")
 final class ScanInSmallHeapTest {
     static final class Library {
         final Map<Integer, List<String>> books = new Table<>();

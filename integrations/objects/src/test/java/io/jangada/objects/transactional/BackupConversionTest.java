@@ -29,7 +29,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * first was delivered. Its class {@code EarlierShop} has maps, a list and a set in place of the tables.
  */
 @Timeout(180)
-@Tag("slow")
 final class BackupConversionTest {
     private static final List<Order> ORDERS = List.of(
             new Order("bo", "tea", Speed.SLOW, new Cash(), Optional.empty()),

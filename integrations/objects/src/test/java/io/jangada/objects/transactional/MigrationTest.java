@@ -47,7 +47,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -252,7 +251,6 @@ final class MigrationTest {
     }
 
     @Test
-    @Tag("release")
     void aFullMemberAndAWitnessRunAMigration() throws IOException {
         Membership members = Membership.ofVoters(Map.of(
                 NodeId.of(1), group.info(1),
@@ -297,7 +295,6 @@ final class MigrationTest {
     }
 
     @Test
-    @Tag("release")
     void thePreviousReleaseServesIfNoBackupCanBeWritten() throws IOException {
         List<StoreFactory<SnapshotStore>> stores = List.of(withoutBackups(), withoutBackups());
         Replicated<Counter> old = group.start(2, counter());
@@ -341,7 +338,6 @@ final class MigrationTest {
 
     /** The leader repeats a rejected entry for the request timeout, so this test keeps the default. */
     @Test
-    @Tag("release")
     void aQueryNamesTheFullDiskThatDelaysAMigration() throws IOException {
         Consumer<Jangada<?>> alone = node -> node.self(1, group.address(1)).directory(group.path("member0"));
         try (Replicated<Counter> old = counter().node(alone).start()) {

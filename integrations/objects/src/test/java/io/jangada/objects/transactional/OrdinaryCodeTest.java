@@ -31,13 +31,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Code that is correct on a local object gives the same result in a group, or is rejected. */
-@Tag("slow")
 @Timeout(180)
 final class OrdinaryCodeTest {
     private static final int THREADS = 4;

@@ -36,13 +36,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Failures, limits, timers and listeners, with real members. */
-@Tag("slow")
 @Timeout(180)
 final class TransactionTest {
     /** The code of {@link Do}. All members are in this process. */

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node without a leader keeps its commands open, so that they reach the limits. */
@@ -133,6 +134,7 @@ class CommandAdmissionTest {
     }
 
     @Test
+    @Tag("process")
     void aSmallHeapLowersTheLimit() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classes = System.getProperty("java.class.path");

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -226,6 +227,7 @@ final class ArchiveDamageTest extends WithRigs {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Tag("process")
     void theProgramsAgeAndZstdReadAnObject() throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "command -v age && command -v zstd")

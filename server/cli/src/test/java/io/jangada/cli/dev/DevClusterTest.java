@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a local cluster whose server processes cannot start. */
-@Tag("slow")
+@Tag("process")
 class DevClusterTest {
     private static final String SERVER_CLASS_PATH = "jangada.server.jar";
 

@@ -31,14 +31,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the output and the exit codes of the commands with the state of real hosts. */
 @Timeout(240)
-@Tag("slow")
 final class VerdictTest {
     private final Path folder;
     private final Map<Integer, String> addresses = new HashMap<>();
@@ -139,7 +137,6 @@ final class VerdictTest {
     }
 
     @Test
-    @Tag("release")
     void aHostWithANewDiskIsReportedUntilTheAdviceIsFollowed() throws IOException {
         start(1, 2, 3);
         for (int group = 1; group <= 2; group++) {

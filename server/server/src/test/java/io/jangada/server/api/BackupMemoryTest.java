@@ -12,11 +12,9 @@ import io.jangada.server.config.BackupSettings;
 import io.jangada.server.net.ClientBudget.Use;
 import java.nio.file.Path;
 import java.util.Iterator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class BackupMemoryTest {
     private static final int ROLES = 400;
     private static final int NAME_BYTES = 30_000;

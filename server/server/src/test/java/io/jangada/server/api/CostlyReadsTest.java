@@ -51,7 +51,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -102,7 +101,6 @@ class CostlyReadsTest {
     }
 
     @Test
-    @Tag("slow")
     void aReadThatTimesOutLeavesTheQueue() {
         block(threads.small());
         KVGrpc.KVBlockingStub hasty =
@@ -218,7 +216,6 @@ class CostlyReadsTest {
     }
 
     @Test
-    @Tag("slow")
     void aRunningReadOutlastsItsDeadlineWhileItsClientWaits() throws Exception {
         Duration timeout = Duration.ofSeconds(5);
         Future<TxnResponse> late = startAndPause(port.clientWithDeadline(timeout).build(KVGrpc.KVFutureStub.class));

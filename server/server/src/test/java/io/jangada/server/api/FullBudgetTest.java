@@ -31,7 +31,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -171,7 +170,6 @@ class FullBudgetTest {
 
     /** The read reaches the limit {@code memory_wait}, whose time passes faster here. */
     @Test
-    @Tag("slow")
     void aReadWithoutMemoryIsRejected() {
         put("k");
         port.memory().tickWith(CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS));

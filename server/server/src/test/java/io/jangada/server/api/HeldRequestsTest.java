@@ -33,7 +33,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that a request is charged as long as the server holds it, and that streams take turns. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class HeldRequestsTest {
     private static final int SIZE = 15_000;
     private static final ByteString LARGE = bytes("v".repeat(SIZE));

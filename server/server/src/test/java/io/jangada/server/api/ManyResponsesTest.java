@@ -45,13 +45,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Makes a server owe more responses than fit into its budget, mostly one large item to many clients. */
-@Tag("slow")
 class ManyResponsesTest {
     private static final int CLIENTS = 50;
     private static final int LARGE_BYTES = 1 << 20;

@@ -41,7 +41,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -51,7 +50,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * memory.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class MemoryLimitsTest {
     private static final int MIB = 1 << 20;
     private static final RangeRequest EVERYTHING = RangeRequest.newBuilder()

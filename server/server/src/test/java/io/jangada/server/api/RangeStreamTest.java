@@ -31,7 +31,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests RangeStream on a server whose budget is smaller than the ranges. */
@@ -136,7 +135,6 @@ class RangeStreamTest {
     }
 
     @Test
-    @Tag("slow")
     void aStalledReaderDelaysNoCompactionAndContinuesIfItsRevisionExists() {
         fill();
         RangeRequest page = ALL.toBuilder().setLimit(90).build();

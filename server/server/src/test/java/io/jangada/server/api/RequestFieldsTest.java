@@ -27,7 +27,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -108,7 +107,6 @@ class RequestFieldsTest {
 
     @ParameterizedTest
     @MethodSource("otherCases")
-    @Tag("slow")
     void anotherValueChangesTheOutcome(Case one) throws Exception {
         check(one);
     }

@@ -43,7 +43,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the other services, the metadata of requests, and the errors while there is no leader. */
@@ -95,7 +94,6 @@ class ServicesTest {
      * can start.
      */
     @Test
-    @Tag("slow")
     void canceledBackupsAllowNewOnes() throws InterruptedException {
         for (int i = 0; i < 200; i++) {
             SampleBackup.put(port.store(), 10 + i, "key-" + i, "v".repeat(100_000));

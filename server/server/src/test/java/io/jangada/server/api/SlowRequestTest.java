@@ -18,11 +18,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the log line of a slow request. */
-@Tag("slow")
 class SlowRequestTest {
     /** A request that takes more than a second is slow. */
     private final TestPort port = new TestPort(Duration.ofMillis(1_100));

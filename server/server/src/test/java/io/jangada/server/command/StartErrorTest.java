@@ -27,7 +27,7 @@ class StartErrorTest {
     private static final String MISSING = "etcd-proto";
 
     @Test
-    @Tag("slow")
+    @Tag("process")
     void aMissingLibraryEndsTheProcessWithAnExplanation(@TempDir Path folder) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         String incomplete = Arrays.stream(classPath.split(File.pathSeparator, -1))

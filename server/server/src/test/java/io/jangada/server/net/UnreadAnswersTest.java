@@ -18,11 +18,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that send many requests and do not read the answers: the server stops to read their requests. */
-@Tag("slow")
 class UnreadAnswersTest {
     /** Their answers are larger than the buffers of the operating system. */
     private static final int REQUESTS = 15_000;

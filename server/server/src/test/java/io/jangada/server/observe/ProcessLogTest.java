@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -77,6 +78,7 @@ class ProcessLogTest {
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("process")
     void aBlockedFileBlocksNeitherTheCallerNorAnotherFile() throws IOException, InterruptedException {
         Path pipe = file.resolveSibling("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())

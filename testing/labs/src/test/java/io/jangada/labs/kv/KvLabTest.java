@@ -38,14 +38,6 @@ class KvLabTest {
         assertThat(scenarios().map(Scenario::name)).doesNotHaveDuplicates();
     }
 
-    /** Losses, partitions, crashes and snapshots, in the scenarios that take the least time. */
-    @ParameterizedTest
-    @ValueSource(strings = {"OnePartition4A", "UnreliableOneKey4A", "SnapshotRPC4B", "SnapshotUnreliableRecover4B"})
-    void aSamplePassesInVirtualTime(String name) {
-        passesInVirtualTime(named(name));
-    }
-
-    @Tag("release")
     @ParameterizedTest
     @MethodSource("scenarios")
     void passesInVirtualTime(Scenario scenario) {

@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -66,7 +65,6 @@ class RaftLabTest {
 
     /** The number of calls depends on how many commands are committed before the next one starts. */
     @Test
-    @Tag("release")
     void theLimitsForCallsHoldWithManySeeds() {
         Scenario count = scenarios()
                 .filter(each -> each.name().equals("Count"))
@@ -80,7 +78,6 @@ class RaftLabTest {
     /** The course allows six minutes, of which about 200 s are prescribed waits. Measured in virtual time. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("release")
     void togetherTheyPassInLessThanSixMinutes(long seed) {
         List<LabRun> runs = scenarios()
                 .map(scenario -> LabRun.of(scenario, LabMode.VIRTUAL, seed, LabTrace.NONE))
@@ -92,7 +89,6 @@ class RaftLabTest {
     /** So a trace that is recorded after a failure shows the failed run. */
     @ParameterizedTest
     @MethodSource("scenarios")
-    @Tag("release")
     void isTheSameWithTheSameSeedWithAndWithoutATrace(Scenario scenario) {
         LabRun once = firstRun(scenario);
         CountingTrace trace = new CountingTrace();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The power fails at every disk operation and at every written byte. No acknowledged data may be lost. */
-@Tag("slow")
 class CrashTest {
     private static final Script SCRIPT = Script.random(11, 60, 1_500);
 

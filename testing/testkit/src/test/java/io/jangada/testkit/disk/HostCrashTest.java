@@ -31,7 +31,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +51,6 @@ class HostCrashTest {
     }
 
     @Test
-    @Tag("release")
     void manySeeds() throws IOException {
         for (int seed = 1; seed <= Seeds.count(10); seed++) {
             endAtEachOperation(seed);

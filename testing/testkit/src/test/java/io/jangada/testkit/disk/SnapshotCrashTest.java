@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * Crashes a node, or fails a disk operation, while it takes, receives, resumes and deletes snapshots and compacts and
  * resets its log.
  */
-@Tag("slow")
 class SnapshotCrashTest {
     private static final int STEPS = 14;
     private static final Set<String> STAGED = Set.of("snapshot.tmp", "incoming.tmp", "part.tmp", "incoming-part.tmp");

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.scenario.ScenarioFile;
 import io.jangada.defects.DefectiveCopy;
 import io.jangada.testkit.sim.KnownBug;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Searches cores with planted bugs, and runs the printed scenarios as {@code ScenarioFilesTest} does. */
-@Tag("slow")
 class CounterexampleTest {
 
     @Test

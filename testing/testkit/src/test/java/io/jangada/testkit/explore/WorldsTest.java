@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -16,7 +15,6 @@ class WorldsTest {
     private static final int REPLAYS = 20;
 
     @TestFactory
-    @Tag("slow")
     Stream<DynamicTest> noScheduleWithinTheSmallBoundsBreaksARule() {
         List<World> all = selected(false);
         int count = Math.min(all.size(), Seeds.count(all.size()));

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
@@ -250,7 +249,6 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @Tag("slow")
     void checksALongHistoryOfOneKey() {
         assertThat(checker.check(realisticHistory(10_000, 16, 1, 8)).linearizable())
                 .isTrue();

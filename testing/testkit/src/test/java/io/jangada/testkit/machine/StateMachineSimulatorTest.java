@@ -30,7 +30,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Finds bugs in small state machines. */
@@ -280,7 +279,6 @@ final class StateMachineSimulatorTest {
     }
 
     @Test
-    @Tag("slow")
     void commandsReachAStateMachineInsideSessions() {
         var simulator = StateMachineSimulator.of(() -> inSessions(new Counter()), StateMachineSimulatorTest::command)
                 .model(() -> inSessions(new Counter()));
@@ -321,7 +319,6 @@ final class StateMachineSimulatorTest {
     }
 
     @Test
-    @Tag("slow")
     void aRunWithoutAnExecutedCommandFails() {
         byte[] ofUnknownSession = SessionCommand.of(1_000_000, 1, 0, 0, new byte[] {1});
         assertThatThrownBy(StateMachineSimulator.of(() -> inSessions(new Counter()), random -> ofUnknownSession)::run)

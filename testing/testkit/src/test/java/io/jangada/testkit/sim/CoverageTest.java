@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requires that the simulator exercises every method of a node and every option of the core. */
@@ -22,7 +21,6 @@ class CoverageTest {
     private static final int SEEDS = 1_000;
 
     @Test
-    @Tag("slow")
     void theFirstSeedsExerciseEveryMethodAndOption() {
         SimStats stats = new SimStats();
         assumeFalse(Seeds.isSample(), "A sample of the seeds can lack a rare event");
@@ -37,7 +35,6 @@ class CoverageTest {
     }
 
     @Test
-    @Tag("slow")
     void theFirstSeedsOnHostsHaveEveryEventOfHostsAndEveryKindOfDamage() {
         SimStats stats = new SimStats();
         assumeFalse(Seeds.isSample(), "A sample of the seeds can lack a rare event");

@@ -49,7 +49,6 @@ class DecayTest {
 
     /** Runs the first seeds, or those of {@code -Dsim.from} and {@code -Dsim.count}. */
     @Test
-    @Tag("slow")
     void lostSnapshots() throws Exception {
         SimStats stats = requireNoViolation(
                 Long.getLong("sim.from", 1), Long.getLong("sim.count", Seeds.count(10)), LostSnapshotPlans::of);
@@ -57,7 +56,6 @@ class DecayTest {
     }
 
     @Test
-    @Tag("slow")
     void theSameSeedGivesTheSameRunToTheLastEvent() {
         compareTwoRuns(1, 1);
     }

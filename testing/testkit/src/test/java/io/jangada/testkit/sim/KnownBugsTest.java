@@ -35,7 +35,6 @@ class KnownBugsTest {
     }
 
     @TestFactory
-    @Tag("slow")
     Stream<DynamicTest> aSampleIsFound() {
         return searches(planted().filter(bug -> bug.name().matches(SAMPLE)))
                 .limit(Seeds.count(SAMPLE.split("\\|").length));

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulations in which some nodes have the number of the last release. */
-@Tag("slow")
 class MixedVersionsTest {
     /** The check "Compatibility" fails a run if the transport gets another message than a base message. */
     @Test

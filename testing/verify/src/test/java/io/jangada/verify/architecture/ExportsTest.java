@@ -17,11 +17,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the exported types with the user manual. */
-@Tag("slow")
 final class ExportsTest {
     /**
      * JUnit loads the first type for {@code WithJangada}. Other modules of ours use the rest, which depend on the

@@ -9,13 +9,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each file operation that differs between platforms has one implementation. Examples use only the public API. */
-@Tag("slow")
 final class FileRulesTest {
     private static final Map<Path, String> SOURCES = SourceTree.files(".java").stream()
             .filter(file -> SourceTree.root()

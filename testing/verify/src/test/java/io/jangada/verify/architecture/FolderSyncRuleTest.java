@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Windows cannot open a folder, so only one class may do that. */
-@Tag("slow")
 final class FolderSyncRuleTest {
     /** A channel for reading that is synced directly, or by a method. */
     private static final Pattern SYNC =

@@ -12,13 +12,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the architecture rules on the built modules. */
-@Tag("slow")
 final class HouseRulesTest {
     private static final JavaClasses HOUSE = HouseClasses.ofAllModules();
 

@@ -15,11 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the descriptors of the built modules: their names, exports and required modules. */
-@Tag("slow")
 final class ModuleDescriptorTest {
     private static final Map<String, Set<String>> EXPORTS = Map.of(
             "io.jangada.core",

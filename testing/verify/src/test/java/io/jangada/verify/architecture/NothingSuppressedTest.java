@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no setting switches off a rule of the build or a test. Checkstyle checks the sources. */
-@Tag("slow")
 final class NothingSuppressedTest {
     private static final Pattern SWITCH = Pattern.compile("<(checkstyle\\.|spotless\\.\\w+\\.)?skip>true|<skipTests>"
             + "|maven.test.(skip|failure)|FailureIgnore|<fails?On\\w+>false|Suppress\\w*Filter|suppressionsLocation"

@@ -8,14 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Comments, messages, pages and scenarios use plain English. This test finds phrases that made earlier texts hard to
  * read: figurative or old-fashioned words, sentences without a subject, and references that a reader cannot follow.
  */
-@Tag("slow")
 final class PlainEnglishTest {
     private static final List<String> PHRASES = List.of(
             "for ever",

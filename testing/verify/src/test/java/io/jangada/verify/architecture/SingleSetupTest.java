@@ -8,12 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keeps one start sequence and one TLS set-up, so that a fix applies to all commands and ports. */
-@Tag("slow")
 final class SingleSetupTest {
     private static final Map<Path, String> MAIN = SourceTree.files(".java").stream()
             .filter(file -> SourceTree.root()

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for an archive in a folder, as the manual shows them. */
-@Tag("slow")
 @Timeout(600)
+@Tag("process")
 final class ArchiveCommandsTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

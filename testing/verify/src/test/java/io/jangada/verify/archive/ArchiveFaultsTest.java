@@ -42,9 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A cluster under load writes to S3, while members are killed and the store is away. */
-@Tag("slow")
 @Isolated("sets system properties")
 @Timeout(900)
+@Tag("process")
 final class ArchiveFaultsTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String URL = "s3://" + MinioServer.BUCKET + "/faults";

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An archive that real servers of the last release have started. */
-@Tag("slow")
 @Timeout(2_400)
+@Tag("process")
 final class ArchiveUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

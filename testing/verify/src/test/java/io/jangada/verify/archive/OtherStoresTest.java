@@ -36,9 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers in which servers differ from AWS, broken connections, and roles. A scripted server gives the answers. */
-@Tag("slow")
 @Isolated("sets system properties")
 @Timeout(600)
+@Tag("process")
 final class OtherStoresTest {
     private static final ObjectContent TWO_PARTS = ObjectContent.of(new byte[(8 << 20) + 1]);
 
@@ -205,7 +205,6 @@ final class OtherStoresTest {
     }
 
     @Test
-    @Tag("release")
     void noRequestToASlowServiceIsRepeated() throws IOException {
         answerUpToTheCompletion();
         answer(200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");

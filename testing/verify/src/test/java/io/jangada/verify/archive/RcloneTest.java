@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The store for S3 against {@code rclone serve s3}, which ignores conditions and most values of start-after. */
-@Tag("slow")
 @Isolated("sets system properties")
 @Timeout(600)
+@Tag("process")
 final class RcloneTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

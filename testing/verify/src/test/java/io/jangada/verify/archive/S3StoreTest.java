@@ -34,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The store for S3, against MinIO and against a server that gives the rare answers in S3's documentation. */
-@Tag("slow")
 @Isolated("sets system properties")
 @Timeout(600)
+@Tag("process")
 final class S3StoreTest {
     @TempDir
     Path folder = Path.of("");

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Scheduled backups of a replicated object to S3. */
-@Tag("slow")
 @Isolated("sets system properties")
 @Timeout(300)
+@Tag("process")
 final class ScheduledS3Test {
     private static final String URL = "s3://" + MinioServer.BUCKET + "/shop";
     private static final Duration DAY = Duration.ofDays(1);

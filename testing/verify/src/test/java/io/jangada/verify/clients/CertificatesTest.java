@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,6 +227,7 @@ final class CertificatesTest {
 
     /** All rows run at the same time, because most of them wait for a timeout. */
     @Test
+    @Tag("process")
     void etcdctlNeedsTheRightCertificates() throws Exception {
         Etcdctl etcdctl = new Etcdctl(folder, List.of());
         Map<Row, Future<ChildProcess.Finished>> puts = new LinkedHashMap<>();

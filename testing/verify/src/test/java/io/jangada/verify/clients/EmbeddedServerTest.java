@@ -15,14 +15,12 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Uses an embedded server through jetcd, as the tests of its users do. */
 @WithJangada
 @Timeout(120)
-@Tag("slow")
 final class EmbeddedServerTest {
     private final Client client;
 

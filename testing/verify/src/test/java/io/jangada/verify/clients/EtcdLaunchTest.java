@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the command {@code etcd} as etcd's end-to-end tests do: with Unix sockets, and waiting for log lines. */
-@Tag("slow")
 @Timeout(300)
+@Tag("process")
 final class EtcdLaunchTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String[] READY = {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with Ctrl-C. Continues it with TLS, and runs the commands that {@code ./jangada dev} prints.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("process")
 final class EtcdctlTest {
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
 

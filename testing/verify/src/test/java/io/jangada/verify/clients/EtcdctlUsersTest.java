@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * etcd, so its expectations are those of etcd.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("process")
 final class EtcdctlUsersTest {
     private static final String ROOT = "--user=root:pw";
     private static final String ALICE = "--user=alice:pw";

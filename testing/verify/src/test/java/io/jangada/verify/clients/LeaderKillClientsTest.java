@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * may be lost, watches must report each change once and in order, and the clients must keep their leases, locks and
  * elections.
  */
-@Tag("slow")
+@Tag("process")
 final class LeaderKillClientsTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 10 : 1;
     /** IBM's client renews after five seconds. The rest is the time that a renewal may take on a busy machine. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves data from a real etcd to Jangada and back, as docs/server/moving-from-etcd.md describes. */
-@Tag("slow")
+@Tag("process")
 final class MovingFromEtcdTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

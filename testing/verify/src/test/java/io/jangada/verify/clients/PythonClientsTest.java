@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the clients of Debian's packages {@code python3-etcd3} (gRPC) and {@code python3-etcd3gw} (JSON). */
 @Timeout(120)
-@Tag("slow")
+@Tag("process")
 final class PythonClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

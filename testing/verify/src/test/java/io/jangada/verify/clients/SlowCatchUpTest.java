@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs etcdctl and jetcd with all endpoints while members start slowly. The members have the timing of Kubespray. */
-@Tag("release")
 @Timeout(600)
+@Tag("process")
 final class SlowCatchUpTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String[] TIMING = {"--heartbeat-interval=250", "--election-timeout=5000"};

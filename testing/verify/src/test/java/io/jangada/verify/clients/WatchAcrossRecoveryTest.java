@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a raised revision ends the watches of clients that have seen lost writes. */
-@Tag("slow")
+@Tag("process")
 final class WatchAcrossRecoveryTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

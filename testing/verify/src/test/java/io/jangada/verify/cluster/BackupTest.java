@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takes a backup of a cluster under load and starts a new cluster from it, with real processes and the commands of an
  * operator.
  */
-@Tag("slow")
+@Tag("process")
 final class BackupTest {
     private static final int WRITERS = 3;
     private static final int WRITES_BEFORE = 150;

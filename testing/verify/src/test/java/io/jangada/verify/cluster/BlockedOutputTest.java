@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code etcd} with a full pipe as its standard output, its standard error and its log file. */
-@Tag("release")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @EnabledOnOs(OS.LINUX)
+@Tag("process")
 final class BlockedOutputTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/security.md}: only
  * files are replaced. Members and clients have separate copies of the files, as on separate machines.
  */
-@Tag("slow")
+@Tag("process")
 final class CertificateChangeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");

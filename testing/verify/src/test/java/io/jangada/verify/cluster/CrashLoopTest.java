@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills nodes with {@code kill -9} under load: the leader, a majority, all nodes, and one node whose log is then
  * damaged. No acknowledged write may be lost.
  */
+@Tag("process")
 final class CrashLoopTest {
     private static final int CLIENTS = 12;
     private static final long CHANGES_BETWEEN = 50;
@@ -49,7 +50,6 @@ final class CrashLoopTest {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(value = 600, unit = TimeUnit.SECONDS)
     void oneCrashOfEachKind() throws IOException {
         run(4);

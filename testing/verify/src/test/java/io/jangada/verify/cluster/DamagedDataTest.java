@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages the key-value store and the snapshots of a stopped member whose log has been compacted. The member must
  * recover without help from an operator if there is another copy of the data.
  */
-@Tag("slow")
+@Tag("process")
 final class DamagedDataTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int BATCH = 120;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the advice for a member whose data folder was erased. */
-@Tag("slow")
+@Tag("process")
 final class ErasedMemberTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -69,7 +69,6 @@ final class ErasedMemberTest {
     }
 
     @Test
-    @Tag("release")
     void aLocalClusterStartsAgainWithTheOptionInTheError() throws IOException {
         List<String> dev = new ArrayList<>(ServerCommand.jangada("dev", "--base-port=" + FreePorts.takeRange(30)));
         runUntilReady(dev, "first.log");

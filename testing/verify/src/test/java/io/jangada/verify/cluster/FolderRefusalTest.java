@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts servers with data folders that they cannot use. The server must print one line with the folder and a solution,
  * and exit with code 5.
  */
-@Tag("slow")
+@Tag("process")
 final class FolderRefusalTest {
     private static final int CANNOT_START = 5;
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills the disks until writes are rejected. After clients delete data, writes must be accepted again, without a
  * restart and without other help.
  */
-@Tag("slow")
+@Tag("process")
 final class FreedSpaceTest {
     private static final int DISK_MEGABYTES = 900;
     private static final long MEGABYTE = 1 << 20;

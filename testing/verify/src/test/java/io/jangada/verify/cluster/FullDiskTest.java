@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Fills the disks of real nodes, each of which has its own small file system. Nodes must continue without a restart.
  */
-@Tag("slow")
+@Tag("process")
 final class FullDiskTest {
     private static final int DISK_MEGABYTES = 700;
     private static final long MEGABYTE = 1 << 20;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends a transaction of 1 MB whose response would have 4 GB, eight times the heap of the server. */
-@Tag("slow")
+@Tag("process")
 final class HugeResponseTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

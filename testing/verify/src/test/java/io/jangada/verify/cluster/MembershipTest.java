@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes the members of a running cluster under load, with the commands of an operator. No operation of a client may
  * fail.
  */
-@Tag("slow")
+@Tag("process")
 final class MembershipTest {
     private static final int CLIENTS = 8;
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clusters in which real servers have an earlier release. */
 @Timeout(2_400)
+@Tag("process")
 final class MixedClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String LARGE = "x".repeat(3 << 20);
@@ -35,7 +36,6 @@ final class MixedClusterTest {
             "--request-timeout=60000");
 
     @Test
-    @Tag("slow")
     void theLastReleaseUnderstandsAllFeaturesBeforeAllMembersHaveAnswered(@TempDir Path folder) {
         Release old = Release.last();
         try (RealCluster cluster = RealCluster.unstarted(3, folder, FLAGS);
@@ -106,7 +106,6 @@ final class MixedClusterTest {
 
     /** This test also fails the checks of a release in a checkout without history, which skips the upgrade tests. */
     @Test
-    @Tag("release")
     void aMemberThatHasMissedTheLastUpgradeIsRefusedWithAdviceThatWorks(@TempDir Path folder) {
         Release last = Release.last();
         try (RealCluster cluster = RealCluster.start(Release.of("0.7.0"), 3, folder, List.of(), _ -> {})) {

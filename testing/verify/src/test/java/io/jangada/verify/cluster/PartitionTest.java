@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
-@Tag("slow")
+@Tag("process")
 final class PartitionTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     /** The limit for requests to a disconnected node, short because they get no answer. */

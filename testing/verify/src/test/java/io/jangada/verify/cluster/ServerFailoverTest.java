@@ -37,6 +37,7 @@ class ServerFailoverTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final ByteString KEY = ByteString.copyFromUtf8("counter");
 
+    /** Has no tag, so that each {@code mvn verify} runs one cluster of real processes. */
     @Test
     void twoKillsFailNoIncrement(@TempDir Path folder) {
         killLeaders(2, folder);
@@ -50,7 +51,7 @@ class ServerFailoverTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("process")
     void resetsUnderOverloadCauseNoElection(@TempDir Path folder) throws InterruptedException {
         // On a busy machine, a pause can exceed the default timeout and cause an election without a reset.
         resetUnderOverload(Duration.ofSeconds(12), folder, "--election-timeout=5000");

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/upgrading.md with real servers of the last release, under load. */
-@Tag("slow")
 @Timeout(2_400)
+@Tag("process")
 final class ServerUpgradeTest {
     private static final int CLIENTS = 12;
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a server through each command of the launcher, without a usable temporary folder. */
-@Tag("release")
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
+@Tag("process")
 final class StartSequenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

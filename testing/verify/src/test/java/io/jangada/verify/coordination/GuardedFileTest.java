@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members and a remote client guard a file, while the test stops and kills each holder before its write. */
-@Tag("slow")
 @Timeout(600)
+@Tag("process")
 final class GuardedFileTest {
     private record Holder(int instance, long token) {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * files, but with IPv6 and the variables of Kubernetes.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("process")
 final class ContainerTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

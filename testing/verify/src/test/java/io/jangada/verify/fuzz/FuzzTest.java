@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each parser answers each input with a result or a clear error, within bounded time and memory.
  * {@code docs/internals/testing.md} describes the system properties.
  */
-@Tag("slow")
+@Tag("process")
 final class FuzzTest {
     private static final boolean LONG = Boolean.getBoolean("jangada.long");
     private static final int SECONDS = Integer.getInteger("fuzz.seconds", LONG ? 600 : 0);
@@ -63,7 +63,6 @@ final class FuzzTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("others")
-    @Tag("release")
     void noInputBreaksAnotherParser(Parser parser) throws Exception {
         check(parser);
     }

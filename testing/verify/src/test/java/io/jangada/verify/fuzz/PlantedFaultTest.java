@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fuzz tests fail for each kind of fault that they promise to find. */
-@Tag("slow")
+@Tag("process")
 final class PlantedFaultTest {
 
     /** Trusts a length, but only in an input with a magic number, which random bytes never have. */
@@ -70,7 +70,6 @@ final class PlantedFaultTest {
     }
 
     @Test
-    @Tag("release")
     void jazzerFindsAnAllocationAfterAMagicNumber(@TempDir Path folder) throws Exception {
         assumeTrue(Fuzzer.isAvailable(), "Jazzer has no native library for this platform");
         Fuzzer.Result result = new Fuzzer(new TrustingParser(), folder.resolve("run")).run(1, 1_000_000);

@@ -11,15 +11,13 @@ import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.TxnRequest;
 import java.util.HashSet;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Golden answers of an empty store, and the headers of all answers. */
-@Tag("slow")
 final class GoldenEmptyStoreTest {
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Target.SELECTED)
     void anEmptyStoreIsAtRevisionOne(Target target) {
         try (GrpcMembers members = GoldenTargets.fresh(target)) {
             RangeRequest read =

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The base class of the golden tests, with short methods for requests. Each test has its own keys.
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Calls go to all members in turn. No other client writes to the target, so tests can predict revisions.
  */
 @ParameterizedClass
-@EnumSource
+@MethodSource(Target.SELECTED)
 @ExtendWith(GoldenTargets.Resolver.class)
 abstract class GoldenKvAnswers {
     /** The range end that selects all keys from the start key on. */

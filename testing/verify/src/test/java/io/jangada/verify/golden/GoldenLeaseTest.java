@@ -19,11 +19,9 @@ import io.jangada.verify.process.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Golden answers of the Lease service, and of keys with leases. */
-@Tag("slow")
 final class GoldenLeaseTest extends GoldenKvAnswers {
     GoldenLeaseTest(Target target, GoldenTargets targets) {
         super(targets.shared(target));

@@ -14,15 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Golden answers about users, roles and permissions. Each line is a request: its user, or {@code -}; its path and its
  * JSON, in which keys are in angle brackets; and the answer.
  */
-@Tag("slow")
 final class GoldenUsersTest {
     private static final String MANAGEMENT = """
             - auth/user/add {'password':'a'} -> 3 user name is empty
@@ -122,7 +120,7 @@ final class GoldenUsersTest {
     private final Map<String, String> tokens = new HashMap<>();
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Target.SELECTED)
     void usersRolesAndPermissions(Target target) throws Exception {
         try (GrpcMembers members = GoldenTargets.fresh(target)) {
             String endpoint = members.endpoints().get(0);

@@ -44,7 +44,6 @@ class KvSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void plantedBugsAreFound() {
         assertThat(firstViolation(PlantedBug.FAST_LEASES)).contains("expired early");
         assertThat(firstViolation(PlantedBug.ONE_GRACE)).contains("expired early");
@@ -55,7 +54,6 @@ class KvSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void restoresThatKeepTheRevisionBreakEachPromise() {
         Set<String> missing = new TreeSet<>(RESTORE_CHECKERS);
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
@@ -83,7 +81,6 @@ class KvSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void theSameSeedGivesTheSameRun() {
         KvSimulation.Outcome once = KvSimulation.run(7);
         KvSimulation.Outcome again = KvSimulation.run(7);

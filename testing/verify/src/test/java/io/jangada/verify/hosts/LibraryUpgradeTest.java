@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows docs/upgrading.md with hosts and single nodes of the last release, under load. */
-@Tag("slow")
 @Timeout(2_400)
+@Tag("process")
 final class LibraryUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int MISSED_NUMBERS = 10;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and heap, open files, threads and disk must stay flat. Host 1 is never killed, because a restart would hide a leak.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("process")
 final class MovingGroupsTest {
     /** With more than 64 groups, the tables of the shared log are incomplete. */
     private static final int GROUPS = Boolean.getBoolean("jangada.long") ? 200 : 90;
@@ -55,7 +56,6 @@ final class MovingGroupsTest {
 
     /** The logs and their copies in memory still grow to their usual size in so short a run. */
     @Test
-    @Tag("release")
     @Timeout(900)
     void twoRounds() throws Exception {
         run(Duration.ZERO, new Usage(16 << 20, 20, 12, 32 << 20));

@@ -44,7 +44,7 @@ final class CounterExampleTest {
 
     /** Three processes on the class path add numbers in turn. Each prints the sum of all numbers. */
     @Test
-    @Tag("slow")
+    @Tag("process")
     void threeProcessesAgreeOnTheClassPath() {
         Path classes = CounterProgram.compile(folder);
         String classPath = classes + File.pathSeparator + LibraryPath.asText();
@@ -77,6 +77,7 @@ final class CounterExampleTest {
 
     /** Runs one node on the module path: the module descriptors name everything that it needs. */
     @Test
+    @Tag("process")
     void oneProcessRunsOnTheModulePath() throws IOException {
         Path descriptor = folder.resolve("module-info.java");
         Files.writeString(descriptor, "module counter { requires io.jangada; exports io.jangada.examples; }\n");

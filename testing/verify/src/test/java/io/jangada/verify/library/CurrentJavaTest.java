@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs both servers on the newest installed Java, with the documented options and with {@code sun.misc.Unsafe} denied.
  * {@code -Djava.homes=FOLDER:FOLDER} selects other installations.
  */
-@Tag("release")
+@Tag("process")
 final class CurrentJavaTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String UNSAFE = "--sun-misc-unsafe-memory-access=";

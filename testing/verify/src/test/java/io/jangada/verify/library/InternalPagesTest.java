@@ -11,11 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the pages for contributors name existing code. */
-@Tag("slow")
 final class InternalPagesTest {
     private static final Path INTERNALS = SourceTree.root().resolve("docs/internals");
 

@@ -6,12 +6,14 @@ import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.StartScript;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a scenario with {@code ./jangada lab} and the packaged command line. */
 @Timeout(120)
+@Tag("process")
 final class LabStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
 

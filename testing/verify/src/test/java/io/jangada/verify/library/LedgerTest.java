@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grows, splits and shrinks the sharded ledger under load, while hosts and commands are killed. */
-@Tag("release")
 @Timeout(900)
+@Tag("process")
 final class LedgerTest {
     private static final List<String> ACCOUNTS = List.of("ann", "bob", "eve", "ida", "max", "oda", "sam", "zoe");
     private static final Duration LIMIT = Duration.ofMinutes(4);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs without an SLF4J provider print a hint. Each test runs the counter of the README as a process. */
 @Timeout(120)
-@Tag("slow")
+@Tag("process")
 final class MissingLogTest {
     private static final String HINT = "Jangada writes no log";
 

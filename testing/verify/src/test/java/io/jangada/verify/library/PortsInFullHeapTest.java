@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another part of the program fills the heap while calls are in progress. All calls end, and both ports answer. */
-@Tag("slow")
+@Tag("process")
 class PortsInFullHeapTest {
     private static final int CALLS = 30;
     private static volatile @Nullable Object filling;

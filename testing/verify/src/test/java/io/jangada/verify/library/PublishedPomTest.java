@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
@@ -19,7 +18,6 @@ import org.w3c.dom.Node;
  * Checks the published POMs. They may refer only to published modules, because other programs cannot resolve the
  * others.
  */
-@Tag("slow")
 final class PublishedPomTest {
     private static final String GROUP = "io.jangada";
     /** A row with a dependency and a license. */

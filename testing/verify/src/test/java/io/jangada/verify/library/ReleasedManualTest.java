@@ -31,8 +31,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * Follows the manual of the last release with this build: after the {@link UpgradeSteps}, its {@link Snippets} compile,
  * and its examples and its tutorial run.
  */
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("process")
 final class ReleasedManualTest {
     private static final String VERSION = "0.8.0";
     private static final String COMMIT = "9f968483e";

@@ -4,12 +4,10 @@ import io.jangada.verify.SourceTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the {@link Snippets} of the current manual. */
-@Tag("slow")
 final class SnippetsTest {
     @Test
     void eachBlockCompiles(@TempDir Path folder) throws IOException {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code ./jangada} finds Java and when it builds. */
+@Tag("process")
 final class StartScriptTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -38,7 +39,6 @@ final class StartScriptTest {
     }
 
     @Test
-    @Tag("slow")
     void theVersionHasTheReleaseAndTheCommit() {
         assertThat(succeeds(StartScript.command("--version")))
                 .containsPattern("(?m)^jangada \\Q" + PublishedPomTest.version() + "\\E \\(commit "

@@ -49,7 +49,7 @@ class TutorialTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("process")
     void theDataFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
         follow();
         String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.withObjects();
@@ -67,7 +67,6 @@ class TutorialTest {
     }
 
     @Test
-    @Tag("slow")
     void theTestsOfThePagePass() throws Exception {
         follow();
         URL[] path = {

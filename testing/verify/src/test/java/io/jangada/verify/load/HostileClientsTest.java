@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link HostileClients} and an ordinary client, all from one address, against a server with 128 MiB of heap. */
-@Tag("slow")
+@Tag("process")
 final class HostileClientsTest {
     private static final boolean LONG = Boolean.getBoolean("jangada.long");
     private static final Duration RUN = Duration.ofSeconds(Long.getLong("jangada.hostile.seconds", LONG ? 300 : 5));

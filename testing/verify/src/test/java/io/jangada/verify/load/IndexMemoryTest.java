@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends long keys to two members until the index is full. The third member has a smaller heap, and is down. */
-@Tag("slow")
+@Tag("process")
 final class IndexMemoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int CLIENTS = 64;

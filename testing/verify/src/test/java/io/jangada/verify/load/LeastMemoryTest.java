@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * data and the fault, but not the timing.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("process")
 final class LeastMemoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
@@ -82,7 +83,6 @@ final class LeastMemoryTest {
     }
 
     @Test
-    @Tag("slow")
     void oneSeed() {
         run(0);
     }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends large roles and permissions to a server with 128 MiB of heap. */
-@Tag("slow")
+@Tag("process")
 final class RolesMemoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String OPTIONS = "-Xmx128m -XX:TieredStopAtLevel=1 -Djangada.password.rounds=1000";

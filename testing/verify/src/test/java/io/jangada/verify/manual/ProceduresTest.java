@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the procedures of the manual on three members with TLS and users. The commands come from its pages. */
-@Tag("release")
 @Timeout(400)
+@Tag("process")
 final class ProceduresTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final ManualSection SETUP = ManualSection.of("README", "Start a cluster");

@@ -15,7 +15,6 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Checks that no test of any module can hang. */
-@Tag("slow")
 final class HangWatchTest {
     @Test
     void eachModuleWithTestsHasTheWatch() {
@@ -27,6 +26,7 @@ final class HangWatchTest {
     }
 
     @Test
+    @Tag("process")
     void aHangingConstructorEndsTheRunWithTheOpenTestsAndTheThreads() {
         List<String> command = List.of(
                 ServerCommand.java(),

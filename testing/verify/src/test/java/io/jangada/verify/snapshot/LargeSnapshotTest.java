@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs {@link LargeSnapshot} with a state that is much larger than the heap, so no step can keep all of it in memory.
  */
-@Tag("slow")
+@Tag("process")
 final class LargeSnapshotTest {
     private final Path folder;
 

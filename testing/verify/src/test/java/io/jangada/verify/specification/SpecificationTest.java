@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the TLA+ specification with TLC, and the pages that describe it. */
-@Tag("slow")
 final class SpecificationTest {
     private static final Path PAGE = Tlc.SPECIFICATION.resolveSibling("specification.md");
     private static final Pattern LINK_TO_A_DEFINITION = Pattern.compile("\\[(\\w+)]\\(([^)#]+\\.tla)#L(\\d+)\\)");
@@ -59,6 +58,7 @@ final class SpecificationTest {
     }
 
     @Test
+    @Tag("process")
     void eachWeakenedRuleAppliesAndIsOnThePage() {
         for (WeakenedRule rule : WeakenedRule.values()) {
             assertThat(rule.weakenedText()).isNotEqualTo(SourceTree.read(Tlc.SPECIFICATION.resolve(rule.file())));

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/library/objects/evolution.md with folders that the real release 0.7.0 has written. */
-@Tag("release")
 @Timeout(2_400)
+@Tag("process")
 final class DeprecatedModeTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int MAX_COMMAND_BYTES = 1_000;

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens the data that the releases have stored. If this test fails, repair the product, and keep the fixture. */
-@Tag("slow")
 @Timeout(300)
+@Tag("process")
 final class StoredDataTest {
     static List<String> fixtures() throws IOException {
         try (Stream<Path> files = Files.list(FixtureZip.FOLDER)) {
