@@ -108,7 +108,10 @@ final class RocksStateMachineTest {
                 assertThat(node.takeSnapshot().join().inFiles()).isTrue();
             }
             try (RaftHost host = hosts.start()) {
-                assertThat(host.node(GROUP).orElseThrow().propose(new byte[1], MINUTE).join())
+                assertThat(host.node(GROUP)
+                                .orElseThrow()
+                                .propose(new byte[1], MINUTE)
+                                .join())
                         .isEqualTo("42");
                 assertThat(host.remove(GROUP)).isTrue();
             }

@@ -34,17 +34,16 @@ record PropertyNames(ConfigurableEnvironment environment) {
                 ARGUMENTS|HOME|JAVA|JAVA_OPTS|MEMORY|MVN|CLI_JAR|SERVER_JAR|STARTED_FILE
                 | ADMIN|ADMIN_SECRET|(ADMIN_)?(CACERT|CERT|KEY)|ENDPOINTS|USER|PASSWORD
                 # The server
-                | NAME|DATA_DIR|WAL_DIR|MEMBERS_MOVED|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT|SLOW_REQUEST|CORS|FLOOD_SHARE
+                | NAME|DATA_DIR|WAL_DIR|MEMBERS_MOVED|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT|SLOW_REQUEST|CORS
                 | (ADVERTISE|AUTH|AUTO_COMPACTION|BACKUP|ENABLE|INITIAL|LOG|MAX|QUOTA|REPORTED|WATCH)_\\w+
-                | LISTEN_\\w+_URLS|CONSOLE\\w*|SNAPSHOT_(COUNT|BYTES|CATCHUP_ENTRIES)|STRICT_AUTH
+                | LISTEN_\\w+_URLS|CONSOLE\\w*|SNAPSHOT_(COUNT|BYTES|CATCHUP_ENTRIES)
                 | (PEER_)?(CLIENT_)?((CERT|KEY|TRUSTED_CA|CRL)_FILE|CERT_AUTH|CERT_ALLOWED_(CN|HOSTNAME)|AUTO_TLS)
                 | TLS_(MIN|MAX)_VERSION|CIPHER_SUITES|REQUIRE_TLS|SECRET_FILE|PEER_ALLOW_PLAIN_TEXT)
             """, Pattern.COMMENTS);
 
     static boolean isForeign(String name, @Nullable Object value) {
         return FOREIGN.matcher(name).matches()
-                || (name.matches("JANGADA_JOIN|JANGADA\\w*_PORT")
-                        && String.valueOf(value).contains(":"));
+                || (name.matches("JANGADA\\w*_PORT") && String.valueOf(value).contains(":"));
     }
 
     /** Spring would take these variables for invalid values of {@code jangada.join} and {@code jangada.members}. */

@@ -367,8 +367,8 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
 
     /**
      * Returns whether all members have run this release of Jangada at one moment after this call. Until then, the group
-     * must store nothing that the last release cannot read. The result is false if a member has not named this
-     * release within the request timeout. The future fails as that of {@link #readBarrier} does.
+     * must store nothing that the last release cannot read. The result is false if a member has not named this release
+     * within the request timeout. The future fails as that of {@link #readBarrier} does.
      */
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return checks.upgraded(releases, writer::read);

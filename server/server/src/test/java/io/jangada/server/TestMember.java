@@ -60,10 +60,7 @@ public final class TestMember implements AutoCloseable {
                 new Writes(node, store, view, requests, 1_000_000),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 new ReadPool(1, 1),
-                new AccessControl(
-                        store,
-                        Tokens.of(TokenSettings.simple(minute), budget),
-                        true),
+                new AccessControl(store, Tokens.of(TokenSettings.simple(minute), budget), true),
                 new ServerLimits(
                         minute,
                         minute,

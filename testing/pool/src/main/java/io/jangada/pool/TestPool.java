@@ -14,7 +14,6 @@ import org.apache.maven.plugin.AbstractMojo;
 import org.apache.maven.plugin.BuildPluginManager;
 import org.apache.maven.plugin.MojoExecution;
 import org.apache.maven.plugin.MojoFailureException;
-import org.apache.maven.plugins.annotations.LifecyclePhase;
 import org.apache.maven.plugins.annotations.Mojo;
 import org.apache.maven.plugins.annotations.Parameter;
 import org.apache.maven.plugins.annotations.ResolutionScope;
@@ -27,11 +26,7 @@ import org.apache.maven.project.MavenProject;
  * of all later modules, and the cores would be idle while a module waits for timeouts. Maven's option {@code -T} sets
  * the size of the pool.
  */
-@Mojo(
-        name = "test",
-        defaultPhase = LifecyclePhase.TEST,
-        requiresDependencyResolution = ResolutionScope.TEST,
-        threadSafe = true)
+@Mojo(name = "test", requiresDependencyResolution = ResolutionScope.TEST, threadSafe = true)
 public final class TestPool extends AbstractMojo {
     private static final String PLUGIN = "io.jangada:jangada-test-pool";
     private static final String SUREFIRE = "org.apache.maven.plugins:maven-surefire-plugin:test";

@@ -21,7 +21,8 @@ final class JangadaHost {
 
     private static BenchedNode start(int self, Path folder, List<Integer> ports)
             throws IOException, InterruptedException {
-        RaftHost host = RaftHost.builder().insecure()
+        RaftHost host = RaftHost.builder()
+                .insecure()
                 .self(NodeId.of(self), JangadaNode.address(ports, self))
                 .directory(folder)
                 .start();

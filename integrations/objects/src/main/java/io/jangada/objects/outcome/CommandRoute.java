@@ -280,7 +280,9 @@ public final class CommandRoute implements OutcomeMachine.Observer {
         }
         switch (message.kind) {
             case DECLINED ->
-                follow(attempt, attempt.log.propose(attempt.command, timeLeft(attempt)).thenCompose(this::withResult));
+                follow(
+                        attempt,
+                        attempt.log.propose(attempt.command, timeLeft(attempt)).thenCompose(this::withResult));
             case OVERLOADED -> attempt.completeExceptionally(overloaded());
             default -> failUnknown(attempt, "The leader does not have it");
         }

@@ -102,7 +102,8 @@ final class InheritedWork {
         groupSize = Math.max(groupSize, Math.min(MAX_GROUP_COMMANDS, (left + GROUPS - 1) / GROUPS));
         announced = first.id;
         for (int i = 1; i < Math.min(left, groupSize) && !first.isSuspect(); i++) {
-            PendingWork next = PendingWork.timerAt(data, requireNonNull(open.at(start + i)).getKey());
+            PendingWork next =
+                    PendingWork.timerAt(data, requireNonNull(open.at(start + i)).getKey());
             if (next.isSuspect()) {
                 break;
             }

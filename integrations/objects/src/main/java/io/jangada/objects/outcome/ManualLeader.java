@@ -109,7 +109,8 @@ public final class ManualLeader {
         } finally {
             apply(SessionCommand.close(session, nowMillis));
         }
-        return requireNonNull(machine.version().replyTo(machine.version().requests.last()));
+        return requireNonNull(
+                machine.version().replyTo(machine.version().requests.last()));
     }
 
     private long nanoTime() {

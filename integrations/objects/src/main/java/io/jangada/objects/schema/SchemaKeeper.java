@@ -437,7 +437,8 @@ public final class SchemaKeeper {
         List<NodeId> waiting = standings.keySet().stream()
                 .filter(id -> standings.get(id) == Standing.WAITS && members.isVoter(id))
                 .toList();
-        boolean migrates = own == Standing.WAITS && 2 * waiting.size() > members.voters().size();
+        boolean migrates =
+                own == Standing.WAITS && 2 * waiting.size() > members.voters().size();
         Lead current = activeLead();
         if (current == null) {
             Standing leader = standings.get(status.leader());

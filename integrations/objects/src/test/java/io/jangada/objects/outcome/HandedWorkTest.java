@@ -57,8 +57,7 @@ final class HandedWorkTest {
         var name = new HandedRequest.Name(1, 1);
         queue.add(new HandedRequest(HandedRequest.Kind.QUERY, TICKET, name, 0, new byte[0], 0));
 
-        assertThat(new HandedWork(queue, new OutcomeMachine(), () -> 0).next())
-                .isNull();
+        assertThat(new HandedWork(queue, new OutcomeMachine(), () -> 0).next()).isNull();
 
         assertThat(replies).map(reply -> reply.kind).containsExactly(HandedRequest.Kind.LOST);
     }

@@ -148,8 +148,10 @@ final class TransactionRunnerTest {
         assertThat(machine.version().requests.map().rows()).isEmpty();
         assertThat(open)
                 .map(machine.version()::replyTo)
-                .allSatisfy(reply -> assertThat(reply).asString().startsWith("1X").contains("send it again"));
-        assertThat(requireNonNull(PendingWork.firstTimer(machine.version().data())).isSuspect())
+                .allSatisfy(
+                        reply -> assertThat(reply).asString().startsWith("1X").contains("send it again"));
+        assertThat(requireNonNull(PendingWork.firstTimer(machine.version().data()))
+                        .isSuspect())
                 .isTrue();
     }
 

@@ -87,7 +87,8 @@ final class ObjectStatsTest {
     @Test
     void theLeaderCountsRunsAndEachKindOfFailure() throws IOException {
         List<String> servers = FreePorts.addresses(1);
-        Replicated<Notes> notes = one.start(0, builder().commandTimeLimit(MINUTE).serve(servers.getFirst()));
+        Replicated<Notes> notes =
+                one.start(0, builder().commandTimeLimit(MINUTE).serve(servers.getFirst()));
         notes.execute(new Add(1)).join();
         notes.execute("key", new Add(1)).join();
         assertThat(failureOf(notes.execute(new Add(-1)))).hasMessageContaining("negative");

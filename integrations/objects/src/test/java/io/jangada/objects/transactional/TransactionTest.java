@@ -291,7 +291,8 @@ final class TransactionTest {
 
         endless.forEach(each -> assertThat(failureOf(each)).isInstanceOf(ReadTimeoutException.class));
         // The deadline also applies to this query.
-        until(() -> bank.read(state -> state.count == 0).exceptionally(_ -> false).join());
+        until(() ->
+                bank.read(state -> state.count == 0).exceptionally(_ -> false).join());
         release.complete(true);
     }
 

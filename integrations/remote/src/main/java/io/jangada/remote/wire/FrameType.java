@@ -4,8 +4,8 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol. A connection has version 4 if it is for one group, and version 3 if it is for
- * all groups of a host. The greeting selects the version.
+ * The frames of the client protocol. A connection has version 4 if it is for one group, and version 3 if it is for all
+ * groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for

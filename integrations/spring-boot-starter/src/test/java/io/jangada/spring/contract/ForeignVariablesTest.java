@@ -30,7 +30,6 @@ class ForeignVariablesTest {
         "JANGADA_PEER_CERT_FILE, n1.crt",
         "JANGADA_TLS_MIN_VERSION, TLS1.3",
         "JANGADA_LISTEN_CLIENT_URLS, http://127.0.0.1:2379",
-        "JANGADA_JOIN, http://127.0.0.1:2379",
         "JANGADA_MEMBERS_MOVED, true",
         "JANGADA_SERVICE_PORT_CLIENT_TLS, 2379",
         "JANGADA_TLS_PORT_2379_TCP_ADDR, 127.0.0.1",

@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
  */
 public record ProgramLink(BiConsumer<NodeId, byte[]> sender, RaftConfig config) {
     /**
-     * Sends a message of about the size of a command at most. It can be lost, repeated or late. The caller limits
-     * its messages in flight. Do not modify the array after this call.
+     * Sends a message of about the size of a command at most. It can be lost, repeated or late. The caller limits its
+     * messages in flight. Do not modify the array after this call.
      */
     public void send(NodeId member, byte[] message) {
         sender.accept(member, message);

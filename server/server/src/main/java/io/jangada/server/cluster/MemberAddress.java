@@ -35,7 +35,8 @@ public record MemberAddress(
     private static final String NAME = "name";
     private static final String PEERS = "peers";
     private static final String SECURE_PEERS = "secure-peers";
-    private static final String CLIENTS = "clients";    private static final String SECURE_CLIENTS = "secure-clients";
+    private static final String CLIENTS = "clients";
+    private static final String SECURE_CLIENTS = "secure-clients";
     private static final String SOCKET_CLIENTS = "socket-clients";
     private static final String SOCKET_PEERS = "socket-peers";
     private static final String FULL_NAME = "full-name";

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this member's name, client URLs, memory for the index and shared settings to the cluster with a
- * membership change, unless the membership already contains them. Retries with increasing pauses until this succeeds,
- * and checks again from time to time, because the membership and the files of the settings can change.
+ * Announces this member's name, client URLs, memory for the index and shared settings to the cluster with a membership
+ * change, unless the membership already contains them. Retries with increasing pauses until this succeeds, and checks
+ * again from time to time, because the membership and the files of the settings can change.
  */
 public final class MemberAnnouncement {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);

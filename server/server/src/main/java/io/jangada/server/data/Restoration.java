@@ -94,9 +94,8 @@ public final class Restoration {
     /** Checks that the settings describe a member of a new cluster with an empty folder. */
     public static void check(ServerConfig config) {
         if (config.joins()) {
-            throw new StartException(
-                    "a backup can only be restored into a new cluster. Remove --initial-cluster-state"
-                            + " existing; a member that joins a running cluster gets the state from its members");
+            throw new StartException("a backup can only be restored into a new cluster. Remove --initial-cluster-state"
+                    + " existing; a member that joins a running cluster gets the state from its members");
         }
         try {
             if (Files.isDirectory(config.dataDir())) {

@@ -218,7 +218,8 @@ class CostlyReadsTest {
     @Test
     void aRunningReadOutlastsItsDeadlineWhileItsClientWaits() throws Exception {
         Duration timeout = Duration.ofSeconds(5);
-        Future<TxnResponse> late = startAndPause(port.clientWithDeadline(timeout).build(KVGrpc.KVFutureStub.class));
+        Future<TxnResponse> late =
+                startAndPause(port.clientWithDeadline(timeout).build(KVGrpc.KVFutureStub.class));
         Thread.sleep(timeout);
         released.countDown();
         assertThat(late.get().getResponsesCount()).isEqualTo(128);

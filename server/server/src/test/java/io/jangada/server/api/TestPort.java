@@ -107,10 +107,7 @@ public final class TestPort implements AutoCloseable {
         this.store = store;
         this.node = new FakeNode<>(SELF, store);
         this.memory = memory;
-        this.access = new AccessControl(
-                store,
-                Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory),
-                false);
+        this.access = new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false);
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(

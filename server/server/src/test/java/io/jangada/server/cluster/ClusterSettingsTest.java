@@ -196,8 +196,7 @@ class ClusterSettingsTest {
         for (ServerConfig member : members) {
             int id = info.size() + 1;
             String settings = SharedValues.of(member).text();
-            MemberAddress address =
-                    new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), 1, settings);
+            MemberAddress address = new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), 1, settings);
             info.put(NodeId.of(id), MemberInfo.at(address.text()));
         }
         return Membership.ofVoters(info);

@@ -134,9 +134,7 @@ class ConsoleAccessTest {
             ServerConfig standard = config(Map.of());
             ServerConfig open = config(Map.of(Setting.CONSOLE_WITHOUT_AUTH, "true"));
             AccessControl access = new AccessControl(
-                    store,
-                    Tokens.of(standard.security().tokens(), ClientBudget.ofThisMachine()),
-                    false);
+                    store, Tokens.of(standard.security().tokens(), ClientBudget.ofThisMachine()), false);
             ConsoleGuard guard = new ConsoleGuard(standard.security().console(), access, null);
             assertThat(guard.admits(local)).isTrue();
             assertThat(guard.admits(remote)).isFalse();

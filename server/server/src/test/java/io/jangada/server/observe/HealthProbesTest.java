@@ -159,8 +159,8 @@ class HealthProbesTest {
     @Test
     void otherMethodsAreRejected() throws Exception {
         for (String path : List.of("/livez", "/readyz", "/readyz/non_learner")) {
-            HttpResponse<String> posted =
-                    client.send(request(port, path).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString());
+            HttpResponse<String> posted = client.send(
+                    request(port, path).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString());
             assertThat(posted.statusCode()).isEqualTo(405);
             assertThat(posted.headers().firstValue("allow")).hasValue("GET");
         }

@@ -173,7 +173,8 @@ final class ArchiveFaultsTest {
             ArchiveTimeline timeline = archive.timelines().get(0);
             assertThat(timeline.spans()).as("spans between gaps").hasSize(1);
             assertThat(timeline.spans().get(0).fulls()).hasSizeGreaterThan(1);
-            for (long revision : new Random(50).longs(Seeds.count(100), first, last + 1).toArray()) {
+            for (long revision :
+                    new Random(50).longs(Seeds.count(100), first, last + 1).toArray()) {
                 try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, folder, SILENT)) {
                     replay.runTo(RestoreGoal.ofRevision(revision));
                     assertThat(replay.store().revision()).isEqualTo(revision);

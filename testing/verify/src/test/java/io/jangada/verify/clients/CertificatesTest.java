@@ -184,7 +184,8 @@ final class CertificatesTest {
             """;
 
     /** A row of the table. */
-    record Row(Port port, @Nullable String trusted, @Nullable String own, boolean works) {
+    record Row(
+            Port port, @Nullable String trusted, @Nullable String own, boolean works) {
         String endpoint() {
             return (trusted == null ? "http" : "https") + "://127.0.0.1:" + PORTS.get(port);
         }
@@ -221,7 +222,9 @@ final class CertificatesTest {
                     .get(ByteSequence.from("a", UTF_8))
                     .handle((_, cause) -> cause)
                     .get(LONG_SECONDS, TimeUnit.SECONDS);
-            assertThat(failure == null).as("success; the failure is %s", failure).isEqualTo(row.works());
+            assertThat(failure == null)
+                    .as("success; the failure is %s", failure)
+                    .isEqualTo(row.works());
         }
     }
 

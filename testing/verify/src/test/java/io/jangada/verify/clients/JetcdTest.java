@@ -135,7 +135,7 @@ final class JetcdTest {
         try (Client client = client(node)) {
             StatusResponse status = statusWithLeader(client, node);
             assertThat(status.getVersion()).startsWith("3.6.");
-            
+
             Waiting.until(
                     "all members have announced client URLs",
                     Duration.ofMinutes(1),

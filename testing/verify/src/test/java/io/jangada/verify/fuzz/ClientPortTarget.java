@@ -134,10 +134,7 @@ abstract class ClientPortTarget implements FuzzTarget {
                 new Writes(node, store, view, requests, config.limits().maxRequestBytes()),
                 new MembershipRequests(node, watch, Clock.SYSTEM),
                 readPool,
-                new AccessControl(
-                        store,
-                        Tokens.of(config.security().tokens(), budget),
-                        false),
+                new AccessControl(store, Tokens.of(config.security().tokens(), budget), false),
                 config.limits(),
                 budget,
                 config.timing(),

@@ -99,7 +99,8 @@ final class StartScriptTest {
 
     /** Creates a source tree with the real script, and with scripts in place of Java and Maven. */
     private void createTree() throws IOException {
-        Files.writeString(program("jangada", ""), Files.readString(SourceTree.root().resolve("jangada")));
+        Files.writeString(
+                program("jangada", ""), Files.readString(SourceTree.root().resolve("jangada")));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("deploy")).resolve("archive"),
                 SourceTree.root().resolve("deploy/archive"));

@@ -51,7 +51,9 @@ final class TestPoolTest {
         }
         String modules = "<modules><module>bom</module><module>testing/pool</module><module>fails</module>"
                 + "<module>halts</module><module>passes</module></modules>";
-        write("pom.xml", SourceTree.read(source.resolve("pom.xml")).replaceFirst("(?s)<modules>.*?</modules>", modules));
+        write(
+                "pom.xml",
+                SourceTree.read(source.resolve("pom.xml")).replaceFirst("(?s)<modules>.*?</modules>", modules));
     }
 
     private void writeModule(String name, String dependency, String test) throws IOException {
