@@ -46,13 +46,13 @@ record PropertyNames(ConfigurableEnvironment environment) {
                 || (name.matches("JANGADA\\w*_PORT") && String.valueOf(value).contains(":"));
     }
 
-    /** Spring would take these variables for invalid values of {@code jangada.join} and {@code jangada.members}. */
+    /** Spring would take these variables for invalid values of {@code jangada.members}. */
     private void hideCollisions() {
         String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
         if (environment.getPropertySources().get(name) instanceof SystemEnvironmentPropertySource source) {
             Map<String, Object> others = new HashMap<>(source.getSource());
             if (others.entrySet()
-                    .removeIf(each -> each.getKey().matches("JANGADA_(JOIN|MEMBERS_.*)")
+                    .removeIf(each -> each.getKey().startsWith("JANGADA_MEMBERS_")
                             && isForeign(each.getKey(), each.getValue()))) {
                 environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, others));
             }
