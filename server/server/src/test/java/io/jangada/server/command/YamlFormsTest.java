@@ -72,7 +72,7 @@ class YamlFormsTest {
             quota-backend-bytes: 8.589934592e+09             | quota-backend-bytes: 8589934592
             snapshot-count: 10_000;max-snapshots: 3.0        | snapshot-count: 10000;max-snapshots: 3
             quota-backend-bytes: -1                          | {}
-            cors: [];join: []                                | {}
+            cors: [];listen-metrics-urls: []                 | {}
             `# name: a`                                      | {}
             """)
     void bothReadersUnderstand(String content, String plain) {
