@@ -107,6 +107,8 @@ final class RebuildSimulationTest {
         admin.create(GROUP, List.of(NodeId.of(1), NodeId.of(2)), first);
         admin.members(GROUP);
         SimulatedHost wrong = all.get(time.random.nextInt(2));
+        // The start of the epoch restores the state, and would remove the difference.
+        time.sleepUntil(() -> wrong.node().orElseThrow().status().ready());
         time.sleepUntil(wrong.node().orElseThrow().propose("b".getBytes(UTF_8))::isDone);
         wrong.store.history += "wrong";
         all.subList(0, 2)

@@ -193,16 +193,20 @@ public final class ChaosRun {
         int restarted = anyExcept(holder);
         instance(restarted).process.kill();
         start(restarted);
-        HolderLedger.Holder next = instance(anyExcept(holder)).claim("long", 1, true);
+        int waiter = anyExcept(holder);
+        CompletableFuture<?> token =
+                instance(waiter).claim("long", 1, true).claim().token();
         runUntil(group.time.now() + lease.plusSeconds(10).toNanos());
-        if (ledger.violations.isEmpty() && !next.claim().token().isDone()) {
-            ledger.violations.add("a waiter is not served after a restore");
-        }
+        // The simulated remote client sends a third of its attempts to the unreachable member, and can lose each lease.
+        boolean isLate = waiter <= VirtualGroup.SIZE && !token.isDone();
         instance(holder).process.kill();
         group.network.heal(NodeId.of(holder));
         start(holder);
         // Remote clients have missed renewals at that member, and the next scenario needs their leases.
         runUntil(group.time.now() + 5_000 * MILLI);
+        if (ledger.violations.isEmpty() && (isLate || !token.isDone())) {
+            ledger.violations.add("a waiter is not served after a restore");
+        }
     }
 
     private int anyExcept(int number) {
