@@ -92,6 +92,11 @@ public final class EnvironmentSource {
     }
 
     private static void requireNoMisspelling(String name) {
+        if (name.equals("JANGADA_JOIN")) {
+            // A server that ignored this variable would bootstrap an empty cluster beside the one that it should join.
+            throw new ConfigException("unknown environment variable JANGADA_JOIN. To join a running cluster, replace it"
+                    + " by JANGADA_INITIAL_CLUSTER_STATE=existing");
+        }
         NearestName.ofVariable(name.substring(PREFIX.length()), Setting.keys()).ifPresent(near -> {
             throw new ConfigException("unknown environment variable " + name + "; did you mean " + PREFIX + near
                     + "? Correct it, or unset it");

@@ -31,7 +31,7 @@ final class YamlSource {
         return Setting.ofKey(key).orElseThrow(() -> {
             String hint = NearestName.of(key, Setting.keys())
                     .map(name -> "; did you mean '" + name + "'?")
-                    .orElse("");
+                    .orElse(".");
             return new ConfigException(entry.place() + ": unknown key '" + key + "'" + OddCharacter.hint(key) + hint
                     + " Known keys: " + String.join(", ", Setting.keys()));
         });

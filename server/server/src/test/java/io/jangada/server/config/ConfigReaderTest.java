@@ -182,6 +182,13 @@ class ConfigReaderTest {
     }
 
     @Test
+    void theVariableOfAJoinIsNotIgnored() {
+        assertThatThrownBy(() -> read(null, Map.of(), Map.of("JANGADA_JOIN", "http://127.0.0.1:2379")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("JANGADA_INITIAL_CLUSTER_STATE=existing");
+    }
+
+    @Test
     void variablesOfTheStartScriptAndOfOtherProgramsAreIgnored() {
         Map<String, String> environment =
                 Map.of("JANGADA_JAVA_OPTS", "-Xmx1g", "JANGADA_ENDPOINTS", "a:1", "PATH", "/bin", "ETCD_NAME", "x");
