@@ -32,27 +32,27 @@ final class PlantedCommitBugsTest {
                 "outcome/HandedQueue",
                 "number <= lastTickets.getOrDefault(request.ticket.origin(), 0L)",
                 "false",
-                75,
+                172,
                 NO_EFFECT),
         AN_UNKNOWN_OUTCOME_IS_DECLINED(
                 "outcome/TransactionRunner",
                 "reply != null || (why instanceof RaftException known && known.hadNoEffect())",
                 "true",
-                38,
+                48,
                 NO_EFFECT),
         NO_CHECK_OF_THE_PREDECESSOR(
-                "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 14, WRONG_STATE),
-        NO_ANNOUNCEMENT("outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 7, THIRD_JVM),
+                "outcome/OutcomeMachine", "!outcome.previous().equals(version.head.id())", "false", 19, WRONG_STATE),
+        NO_ANNOUNCEMENT("outcome/HandedWork", "waiting.element().kind == Kind.REPEATED", "false", 19, THIRD_JVM),
         AN_ANNOUNCEMENT_NEED_NOT_COMMIT(
-                "outcome/HandedWork", "return Clearance.WAIT;", "return Clearance.RUN;", 5, THIRD_JVM),
+                "outcome/HandedWork", "return Clearance.WAIT;", "return Clearance.RUN;", 49, THIRD_JVM),
         A_DUPLICATE_IN_FLIGHT_RUNS(
-                "outcome/HandedWork", " || (isOpen(reply) && first.name.sequence() <= latest)", "", 2, SECOND_RUN),
+                "outcome/HandedWork", " || (isOpen(reply) && first.name.sequence() <= latest)", "", 3, SECOND_RUN),
         A_REPLY_BEFORE_THE_COMMIT("outcome/TransactionRunner", "inFlight++;", """
                 inFlight++;
                 surroundings.threads().execute(() -> machine.observers.stream()
                         .filter(CommandRoute.class::isInstance)
                         .forEach(route -> route.applied(outcome)));
-                """, 1, "the journal has each result"),
+                """, 9, "the journal has each result"),
         AN_EXCEPTION_BEFORE_THE_COMMIT(
                 "outcome/TransactionRunner", "batch.add(request, effect);", """
                 batch.add(request, effect);
@@ -63,12 +63,12 @@ final class PlantedCommitBugsTest {
                             .filter(CommandRoute.class::isInstance)
                             .forEach(route -> route.applied(alone.build(head.id(), head))));
                 }
-                """, 6, NOT_LINEARIZABLE),
+                """, 7, NOT_LINEARIZABLE),
         THE_LOG_EXECUTES_ORDERED_COMMANDS(
                 "outcome/OutcomeMachine",
                 "return isCommand(request, 0);",
                 "return false;",
-                38,
+                59,
                 SECOND_RUN + "|" + THIRD_JVM),
         A_CALLER_JOINS_A_STARTED_READ(
                 "outcome/SharedReads",
@@ -77,19 +77,19 @@ final class PlantedCommitBugsTest {
                 private CompletableFuture<T> start(CompletableFuture<T> result) {
                     next = open == MAX_OPEN ? result : next;
                 """,
-                2,
+                3,
                 NOT_LINEARIZABLE),
-        AN_INDEX_KEEPS_A_REMOVED_ROW("index/IndexView", "rows.removed.forEach(this::changed);", "", 15, "an index"),
+        AN_INDEX_KEEPS_A_REMOVED_ROW("index/IndexView", "rows.removed.forEach(this::changed);", "", 32, "an index"),
         AN_INDEX_MISSES_A_CHANGE_IN_PLACE(
                 "index/IndexView", "!Objects.equals(value, each.getValue().value)", "false", 1, "an index"),
         AN_OLD_REPLY_DECLINES_THE_NEXT_ATTEMPT(
                 "outcome/CommandRoute",
                 "|| attempt.handed.ticket.number() != message.ticket.number()",
                 "",
-                641,
+                1144,
                 NO_EFFECT),
         DISCARDED_COMMANDS_COUNT_AS_RUN(
-                "outcome/HandedWork", "ahead.clear();", "", 481, "the journal has each result|after a later call"),
+                "outcome/HandedWork", "ahead.clear();", "", 495, "the journal has each result|after a later call"),
         A_COMMAND_OVERTAKES_A_LOST_ONE(
                 "outcome/HandedWork",
                 "first.acknowledged, latest)",
