@@ -127,6 +127,19 @@ final class TransactionRunnerTest {
     }
 
     @Test
+    void anOpenRequestWithoutAnAnnouncementNeverRuns() {
+        apply(SessionCommand.of(1, ++sequence, 0, process.epochMillis(), "2Cx".getBytes(UTF_8)));
+        long open = machine.version().requests.last();
+
+        lead(letter -> {});
+        commitNext();
+        commitNext();
+
+        assertThat(commandTimes).as("the runs").isEmpty();
+        assertThat(machine.version().replyTo(open)).asString().startsWith("1X");
+    }
+
+    @Test
     void aLeaderRejectsOpenRequestsAndAnnouncedTimersAndThenServes() {
         List<Long> open = new ArrayList<>();
         for (String request : List.of("2Cx", "2Ly")) {
@@ -149,7 +162,7 @@ final class TransactionRunnerTest {
         assertThat(open)
                 .map(machine.version()::replyTo)
                 .allSatisfy(
-                        reply -> assertThat(reply).asString().startsWith("1X").contains("send it again"));
+                        reply -> assertThat(reply).asString().startsWith("1X").contains("entry UPGRADE"));
         assertThat(requireNonNull(PendingWork.firstTimer(machine.version().data()))
                         .isSuspect())
                 .isTrue();
