@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.membership.GroupRelation;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.Message;
@@ -170,6 +171,12 @@ final class DialingTransport implements Transport {
             return;
         }
         world.founding.sent(machine, target.machine, message);
+        if (message instanceof AppendRequest append) {
+            long starts = append.entries().stream()
+                    .filter(entry -> entry.jumpTarget().isPresent())
+                    .count();
+            world.report(starts <= 1, "OneEpochStart", "a log has " + starts + " starts of an epoch");
+        }
         int connection = link.connections;
         link.lastArrivalNanos = Math.max(link.lastArrivalNanos, world.now() + world.delay());
         Runnable delivery = () -> {
