@@ -14,11 +14,6 @@
   <name>Jangada node</name>
   <description>The event loop that feeds the core and carries out its effects.</description>
 
-  <properties>
-    <!-- Most other modules wait for these tests. -->
-    <jangada.test.forks>2</jangada.test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

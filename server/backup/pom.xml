@@ -17,8 +17,6 @@
   <properties>
     <!-- A part of a program: it exports no packages to users. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- The server waits for these tests. -->
-    <jangada.test.forks>2</jangada.test.forks>
   </properties>
 
   <dependencies>

@@ -14,11 +14,6 @@
   <name>Jangada testkit</name>
   <description>Deterministic simulator, faulty disk, network and clock, and checkers.</description>
 
-  <properties>
-    <!-- Most later modules wait for these tests. -->
-    <jangada.test.forks>2</jangada.test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.jangada</groupId>

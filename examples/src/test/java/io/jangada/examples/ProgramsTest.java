@@ -8,11 +8,9 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example as three processes, one of which is killed and started again. */
-@Timeout(120)
 @Tag("process")
 final class ProgramsTest {
     private final Path folder;

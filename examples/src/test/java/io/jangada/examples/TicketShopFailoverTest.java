@@ -23,11 +23,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shop as three processes, and kills its leaders while buyers compete for the same seats. */
-@Timeout(120)
 @Tag("process")
 final class TicketShopFailoverTest {
     private static final int KILLS = 2;

@@ -23,8 +23,7 @@ import org.apache.maven.project.MavenProject;
  * Runs Surefire for all modules of a build side by side, when the last of them has compiled its tests.
  *
  * <p>Maven starts a module only after the tests of its dependencies have passed. So one failure would hide the results
- * of all later modules, and the cores would be idle while a module waits for timeouts. Maven's option {@code -T} sets
- * the size of the pool.
+ * of all later modules, and the cores would be idle while a module waits for timeouts.
  */
 @Mojo(name = "test", requiresDependencyResolution = ResolutionScope.TEST, threadSafe = true)
 public final class TestPool extends AbstractMojo {
@@ -62,8 +61,11 @@ public final class TestPool extends AbstractMojo {
         // Maven keeps the current module in an inheritable thread-local, which the threads must not share.
         ThreadFactory threads =
                 Thread.ofPlatform().inheritInheritableThreadLocals(false).factory();
-        try (ExecutorService pool =
-                Executors.newFixedThreadPool(session.getRequest().getDegreeOfConcurrency(), threads)) {
+        // A module runs several classes at once. More modules than cores would starve the tests with real clocks.
+        int size = Math.min(
+                session.getRequest().getDegreeOfConcurrency(),
+                Runtime.getRuntime().availableProcessors());
+        try (ExecutorService pool = Executors.newFixedThreadPool(size, threads)) {
             // The longest tests start first: they use many modules, and so are late in Maven's order.
             for (MavenProject module : modules.reversed()) {
                 pool.execute(() -> test(module, failed));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Decoded rows are several times as large as their JSON, so a state within its limit may not fit the heap. */
 @Timeout(180)
-@Tag("process")
+@Tag("release")
 final class ScanInSmallHeapTest {
     static final class Library {
         final Map<Integer, List<String>> books = new Table<>();

@@ -205,6 +205,7 @@ final class OtherStoresTest {
     }
 
     @Test
+    @Tag("release")
     void noRequestToASlowServiceIsRepeated() throws IOException {
         answerUpToTheCompletion();
         answer(200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends each kind of write to a real etcd, and combines the later log with the earlier database, as a crash does. The
  * restore must reject that database exactly if the request has changed something.
  */
-@Tag("process")
+@Tag("release")
 final class RealEtcdLogTest {
     private static final String LOG = "member/wal/0000000000000000-0000000000000000.wal";
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs etcdctl and jetcd with all endpoints while members start slowly. The members have the timing of Kubespray. */
 @Timeout(600)
-@Tag("process")
+@Tag("release")
 final class SlowCatchUpTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String[] TIMING = {"--heartbeat-interval=250", "--election-timeout=5000"};

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code etcd} with a full pipe as its standard output, its standard error and its log file. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @EnabledOnOs(OS.LINUX)
-@Tag("process")
+@Tag("release")
 final class BlockedOutputTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

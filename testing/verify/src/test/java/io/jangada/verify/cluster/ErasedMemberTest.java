@@ -69,6 +69,7 @@ final class ErasedMemberTest {
     }
 
     @Test
+    @Tag("release")
     void aLocalClusterStartsAgainWithTheOptionInTheError() throws IOException {
         List<String> dev = new ArrayList<>(ServerCommand.jangada("dev", "--base-port=" + FreePorts.takeRange(30)));
         runUntilReady(dev, "first.log");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Makes the member n3 stop for a reason that no restart removes, and follows the advice in its log. */
-@Tag("process")
+@Tag("release")
 final class FinalStopTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

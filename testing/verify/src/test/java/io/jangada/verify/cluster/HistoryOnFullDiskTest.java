@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Overwrites large values until their history is larger than the disk of a real server. */
-@Tag("process")
+@Tag("release")
 final class HistoryOnFullDiskTest {
     private static final int DISK_MEGABYTES = 900;
     private static final Duration LIMIT = Duration.ofMinutes(1);

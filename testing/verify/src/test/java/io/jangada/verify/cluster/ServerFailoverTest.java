@@ -51,7 +51,7 @@ class ServerFailoverTest {
     }
 
     @Test
-    @Tag("process")
+    @Tag("release")
     void resetsUnderOverloadCauseNoElection(@TempDir Path folder) throws InterruptedException {
         // On a busy machine, a pause can exceed the default timeout and cause an election without a reset.
         resetUnderOverload(Duration.ofSeconds(12), folder, "--election-timeout=5000");

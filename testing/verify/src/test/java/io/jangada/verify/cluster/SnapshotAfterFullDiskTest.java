@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills the disk of a store just before a snapshot. */
-@Tag("process")
+@Tag("release")
 final class SnapshotAfterFullDiskTest {
     @Test
     void aFailedSnapshotDoesNotEndLaterOnes(@TempDir Path folder) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts a server through each command of the launcher, without a usable temporary folder. */
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
-@Tag("process")
+@Tag("release")
 final class StartSequenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -63,6 +63,7 @@ final class FuzzTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("others")
+    @Tag("release")
     void noInputBreaksAnotherParser(Parser parser) throws Exception {
         check(parser);
     }

@@ -70,6 +70,7 @@ final class PlantedFaultTest {
     }
 
     @Test
+    @Tag("release")
     void jazzerFindsAnAllocationAfterAMagicNumber(@TempDir Path folder) throws Exception {
         assumeTrue(Fuzzer.isAvailable(), "Jazzer has no native library for this platform");
         Fuzzer.Result result = new Fuzzer(new TrustingParser(), folder.resolve("run")).run(1, 1_000_000);

@@ -57,6 +57,7 @@ final class MovingGroupsTest {
     /** The logs and their copies in memory still grow to their usual size in so short a run. */
     @Test
     @Timeout(900)
+    @Tag("release")
     void twoRounds() throws Exception {
         run(Duration.ZERO, new Usage(16 << 20, 20, 12, 32 << 20));
     }

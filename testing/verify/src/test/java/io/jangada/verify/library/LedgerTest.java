@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Grows, splits and shrinks the sharded ledger under load, while hosts and commands are killed. */
 @Timeout(900)
-@Tag("process")
+@Tag("release")
 final class LedgerTest {
     private static final List<String> ACCOUNTS = List.of("ann", "bob", "eve", "ida", "max", "oda", "sam", "zoe");
     private static final Duration LIMIT = Duration.ofMinutes(4);

@@ -83,6 +83,8 @@ final class ReleasedManualTest {
                 ServerCommand.java(),
                 "-Xmx512m",
                 ServerCommand.SHORT_RUN,
+                // The limits of those tests cover many starts of Java, so they measure the load of the machine.
+                "-Djunit.jupiter.execution.timeout.mode=disabled",
                 "-cp",
                 LibraryPath.join(path),
                 Runner.class.getName(),

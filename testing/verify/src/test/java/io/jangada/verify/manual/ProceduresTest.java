@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the procedures of the manual on three members with TLS and users. The commands come from its pages. */
 @Timeout(400)
-@Tag("process")
+@Tag("release")
 final class ProceduresTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final ManualSection SETUP = ManualSection.of("README", "Start a cluster");
