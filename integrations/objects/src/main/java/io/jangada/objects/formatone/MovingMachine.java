@@ -77,11 +77,10 @@ final class MovingMachine extends ForwardingStateMachine<SessionReply<byte[]>> i
         }
     }
 
-    /** The leader stores the schema after the classes have passed their check. Format 1 has a copy of its folder. */
+    /** The leader stores the schema after the move and the check of the classes. Either can still refuse the data. */
     @Override
     public boolean holdsUpgrade() {
-        return moved.isDone()
-                && machine.version().data().table(TableSet.SCHEMA).rows().isEmpty();
+        return machine.version().data().table(TableSet.SCHEMA).rows().isEmpty();
     }
 
     void holdCalls() {
