@@ -110,6 +110,8 @@ class GroupsOnOneConnectionTest {
         List<ServerSocket> sockets = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             ServerSocket link = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            // The kernel would grow this buffer to megabytes, and a heartbeat cannot overtake the bytes in it.
+            link.setReceiveBufferSize(64 << 10);
             open.push(link);
             sockets.add(link);
             links.put(NodeId.of(id), (InetSocketAddress) link.getLocalSocketAddress());
