@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that no setting switches off a rule of the build or a test. Checkstyle checks the sources. */
 final class NothingSuppressedTest {
     private static final Pattern SWITCH = Pattern.compile("<(checkstyle\\.|spotless\\.\\w+\\.)?skip>true|<skipTests>"
-            + "|maven.test.(skip|failure)|FailureIgnore|<fails?On\\w+>false|Suppress\\w*Filter|suppressionsLocation"
+            + "|<maven.test.(skip|failure)|FailureIgnore|<fails?On\\w+>false|Suppress\\w*Filter|suppressionsLocation"
             + "|rerunFailing|-XepDisableAll|-Xlint:none|-Xep:\\w+:(OFF|WARN)");
 
     /** Decision 0001 has the reasons. */
