@@ -23,7 +23,7 @@ record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys,
         environment.repeat(GroupAdmin.BRIEFLY, () -> {
             GroupSurvey survey = surveys.get();
             MembershipAt at = survey.members();
-            if (!change.steps().stream().allMatch(step -> hasBegun(step, at.membership()))) {
+            if (!hasBegun(at)) {
                 send(survey, at, sent);
             } else if (!sent.get()) {
                 requireKnown(survey, at);
@@ -79,6 +79,9 @@ record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys,
             if (!e.safeToRetry()) {
                 GroupSurvey later = surveys.get();
                 added.forEach(id -> later.deleteUnused(id, later.members()));
+            } else if (sent.get() && hasBegun(surveys.get().members())) {
+                // The call ends before a new voter has caught up. That wait belongs to the timeout of the caller.
+                return;
             }
             throw e;
         }
@@ -95,6 +98,10 @@ record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys,
         }
         Step named = Step.of(step);
         return new Step(named.kind(), step.node(), new MemberInfo(address, info.priority(), 0), named.leaving()).step();
+    }
+
+    private boolean hasBegun(MembershipAt at) {
+        return change.steps().stream().allMatch(step -> hasBegun(step, at.membership()));
     }
 
     private static boolean hasBegun(MembershipStep step, Membership members) {

@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,7 +137,6 @@ final class VerdictTest {
     }
 
     @Test
-    @Tag("release")
     void aHostWithANewDiskIsReportedUntilTheAdviceIsFollowed() throws IOException {
         start(1, 2, 3);
         for (int group = 1; group <= 2; group++) {
