@@ -12,6 +12,8 @@ import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.read.ArchiveCheck;
+import io.jangada.backup.read.ArchiveSpan;
+import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.BackupState;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,6 +72,11 @@ final class ArchiveDamageTest extends WithRigs {
         }
     }
 
+    private static boolean endsIdle(ArchiveTimeline timeline) {
+        ArchiveSpan span = timeline.spans().getLast();
+        return timeline.endOf(span).timeMillis() > span.last().timeMillis();
+    }
+
     private List<byte[]> damaged(byte[] intact, byte[] other) {
         List<byte[]> all = new ArrayList<>(List.of(other, "some text".getBytes(UTF_8)));
         for (int length : new int[] {0, 3, 100, intact.length / 2, intact.length - 1, intact.length + 5}) {
@@ -86,7 +94,10 @@ final class ArchiveDamageTest extends WithRigs {
     @ValueSource(booleans = {false, true})
     void aDamagedSegmentIsNamedWithTheLatestMoment(boolean encrypted) throws Exception {
         ArchiveRig rig = rig(encrypted);
-        putInSegments(rig, rig.leader(), 3);
+        RigMember leader = rig.leader();
+        putInSegments(rig, leader, 1);
+        ArchiveRig.await(() -> endsIdle(rig.timeline()), () -> "an idle mark");
+        putInSegments(rig, leader, 2);
         rig.close();
         rig.assertComplete(1);
         List<ArchiveObject> segments = rig.timeline().spans().get(0).segments();
@@ -107,8 +118,14 @@ final class ArchiveDamageTest extends WithRigs {
                 .isEqualTo(rig.hashAt(2));
 
         Files.delete(file);
+        // The idle mark extends the first span.
+        Instant idleUntil =
+                rig.timeline().endOf(rig.timeline().spans().getFirst()).time();
         assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.LATEST))
-                .hasMessageContainingAll(ArchivePoint.namesAt(second.to().index()) + "-… is missing", advice);
+                .hasMessageContainingAll(
+                        ArchivePoint.namesAt(second.to().index()) + "-… is missing",
+                        "is revision 2: use --time " + idleUntil);
+        assertThat(rig.restore(rig.timeline(), RestoreGoal.ofTime(idleUntil))).isEqualTo(rig.hashAt(2));
         assertThat(rig.verify(rig.timeline()).problems()).first().asString().contains("is missing");
         assertThat(rig.restore(rig.timeline(), RestoreGoal.ofRevision(2))).isEqualTo(rig.hashAt(2));
     }
