@@ -42,7 +42,6 @@ import org.slf4j.LoggerFactory;
 final class IncomingConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
-    private static final long ACTIVE_NANOS = 1_000_000_000;
 
     private final TransportContext context;
     private final Peers peers;
@@ -238,7 +237,8 @@ final class IncomingConnection extends ByteToMessageDecoder {
         } finally {
             decoded.clear();
             if (messages > 0) {
-                activeUntilNanos = startNanos + ACTIVE_NANOS;
+                // One second by default, so that a member which has moved is not rejected for long.
+                activeUntilNanos = startNanos + context.config().timing().deadPeerTimeoutNanos() / 5;
                 peers.messagesReceived(peer, announcedAddress);
             }
             context.counters().receivedMessages.add(messages);

@@ -49,7 +49,7 @@ class IncomingConnectionTest {
         try {
             return TcpTransport.start(Net.config(N1, Map.of(N2, Net.at(FreePorts.next())))
                     .withLimits(new TransportLimits(4_096, 1 << 20, 1 << 20, 3, 4))
-                    .withTiming(TransportTiming.ofMillis(greetingMillis, 500, 500, 30_000)));
+                    .withTiming(TransportTiming.ofMillis(greetingMillis, 500, 500, 300_000)));
         } catch (IOException e) {
             throw new IllegalStateException("cannot start the node under test: " + e.getMessage(), e);
         }
@@ -139,28 +139,24 @@ class IncomingConnectionTest {
         }
     }
 
-    /** An original counts as active only briefly after a message, so a slow machine needs further attempts. */
     @Test
     void aCopyDoesNotReplaceAnActiveOriginal() throws Exception {
         String address = "127.0.0.1:" + FreePorts.next();
         node.members(GroupId.FIRST, Membership.ofVoters(Map.of(N1, MemberInfo.UNKNOWN, N2, MemberInfo.at(address))));
-        boolean refused = false;
-        for (int attempt = 0; attempt < 20 && !refused; attempt++) {
-            try (RawPeer original = connect(greetingFrom(address));
-                    RawPeer copy = connect()) {
-                original.send(heartbeat(N2, N1, 4));
-                receiver.nextMessage();
-                refused = copy.send(greetingFrom("127.0.0.1:" + FreePorts.next()))
-                        .reply()
-                        .text()
-                        .contains("stop the copy");
-                if (refused) {
-                    original.send(heartbeat(N2, N1, 5));
-                    assertThat(receiver.nextMessage()).isEqualTo(new HeartbeatRequest(N2, N1, 1, 5, 0));
-                }
-            }
+        try (RawPeer original = connect(greetingFrom(address));
+                RawPeer copy = connect()) {
+            original.send(heartbeat(N2, N1, 4));
+            receiver.nextMessage();
+            // The node records the activity after it has delivered the first message.
+            original.send(heartbeat(N2, N1, 5));
+            receiver.nextMessage();
+
+            copy.send(greetingFrom("127.0.0.1:" + FreePorts.next()));
+
+            assertThat(copy.reply().text()).contains("stop the copy");
+            original.send(heartbeat(N2, N1, 6));
+            assertThat(receiver.nextMessage()).isEqualTo(new HeartbeatRequest(N2, N1, 1, 6, 0));
         }
-        assertThat(refused).isTrue();
     }
 
     /** Copies on one machine, or with one address, differ only in that their connections replace each other. */
