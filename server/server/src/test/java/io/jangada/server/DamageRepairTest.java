@@ -208,6 +208,7 @@ class DamageRepairTest {
 
             assertUnavailable(address, Read.LARGE_VALUE::on);
 
+            await("a server that is not ready", () -> !isReady(address));
             // The server looks for another copy once a second.
             Thread.sleep(1_500);
             assertThat(httpStatus(address, "/readyz")).isEqualTo(503);
