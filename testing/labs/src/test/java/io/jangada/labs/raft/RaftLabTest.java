@@ -22,22 +22,20 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs every scenario of the Raft labs in virtual time. */
 @Execution(ExecutionMode.CONCURRENT)
 class RaftLabTest {
-    /** The run of each scenario with seed 1. Several tests check it. */
+    /** The runs by scenario and seed. Several tests check each. */
     private static final Map<String, LabRun> RUNS = new ConcurrentHashMap<>();
 
-    private static LabRun firstRun(Scenario scenario) {
-        return RUNS.computeIfAbsent(scenario.name(), name -> LabRun.of(scenario, LabMode.VIRTUAL, 1, LabTrace.NONE));
+    private static LabRun run(Scenario scenario, long seed) {
+        return RUNS.computeIfAbsent(
+                scenario.name() + "/" + seed, _ -> LabRun.of(scenario, LabMode.VIRTUAL, seed, LabTrace.NONE));
     }
 
-    private static List<LabRun> run(Scenario scenario, int seeds) {
-        return LongStream.rangeClosed(1, Seeds.count(seeds))
-                .mapToObj(seed -> LabRun.of(scenario, LabMode.VIRTUAL, seed, LabTrace.NONE))
-                .toList();
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.count(3));
     }
 
     static Stream<Scenario> scenarios() {
@@ -59,8 +57,8 @@ class RaftLabTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void passesInVirtualTime(Scenario scenario) {
-        assertThat(firstRun(scenario).failure()).isEmpty();
-        assertThat(firstRun(scenario).outcome().rpcs()).isPositive();
+        assertThat(run(scenario, 1).failure()).isEmpty();
+        assertThat(run(scenario, 1).outcome().rpcs()).isPositive();
     }
 
     /** The number of calls depends on how many commands are committed before the next one starts. */
@@ -70,18 +68,16 @@ class RaftLabTest {
                 .filter(each -> each.name().equals("Count"))
                 .findFirst()
                 .orElseThrow();
-        for (LabRun run : run(count, 100)) {
-            assertThat(run.failure()).as("seed %d", run.seed()).isEmpty();
+        for (long seed = 1; seed <= Seeds.count(100); seed++) {
+            assertThat(run(count, seed).failure()).as("seed %d", seed).isEmpty();
         }
     }
 
     /** The course allows six minutes, of which about 200 s are prescribed waits. Measured in virtual time. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void togetherTheyPassInLessThanSixMinutes(long seed) {
-        List<LabRun> runs = scenarios()
-                .map(scenario -> LabRun.of(scenario, LabMode.VIRTUAL, seed, LabTrace.NONE))
-                .toList();
+        List<LabRun> runs = scenarios().map(scenario -> run(scenario, seed)).toList();
         assertThat(runs).allSatisfy(run -> assertThat(run.failure()).isEmpty());
         assertThat(runs.stream().mapToDouble(LabRun::seconds).sum()).isBetween(200.0, 360.0);
     }
@@ -90,7 +86,7 @@ class RaftLabTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void isTheSameWithTheSameSeedWithAndWithoutATrace(Scenario scenario) {
-        LabRun once = firstRun(scenario);
+        LabRun once = run(scenario, 1);
         CountingTrace trace = new CountingTrace();
         LabRun again = LabRun.of(scenario, LabMode.VIRTUAL, once.seed(), trace);
         assertThat(again.outcome()).isEqualTo(once.outcome());

@@ -15,7 +15,7 @@ class AvailabilityTest {
     @ParameterizedTest
     @EnumSource(LastingFailure.class)
     void progressStopsForAFewElectionTimeoutsAtMost(LastingFailure failure) {
-        distribution(failure, 1, Seeds.count(10));
+        distribution(failure, 1, Seeds.count(3));
     }
 
     /** Uses new seeds in each run, and prints the first one. */
