@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -68,6 +69,7 @@ class CoordinationCommandsTest {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Tag("process")
     void keysLocksAndLeadershipsEndWithTheirLease() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 1)) {
             String endpoints = "--endpoints=" + cluster.endpoint(0);
