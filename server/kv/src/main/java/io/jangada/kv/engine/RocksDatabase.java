@@ -82,8 +82,12 @@ final class RocksDatabase implements AutoCloseable {
     }
 
     static boolean isDamage(RocksDBException e) {
+        return has(e, Status.Code.Corruption);
+    }
+
+    private static boolean has(RocksDBException e, Status.Code code) {
         Status status = e.getStatus();
-        return status != null && status.getCode() == Status.Code.Corruption;
+        return status != null && status.getCode() == code;
     }
 
     private static String explain(Path folder, RocksDBException e) {
@@ -180,7 +184,11 @@ final class RocksDatabase implements AutoCloseable {
         try (FlushOptions aside = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             db.flush(aside);
         } catch (RocksDBException e) {
-            throw failed("flush", e);
+            if (!has(e, Status.Code.TryAgain)) {
+                throw failed("flush", e);
+            }
+            // While RocksDB stops all writes, it accepts only a flush that waits. The next batch would wait anyway.
+            flush();
         }
         bytesSinceFlush = 0;
         afterFlush = CompletableFuture.runAsync(action, task -> new Thread(task, "jangada-kv-capture").start());

@@ -10,6 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +34,32 @@ class RocksCaptureTest {
                 assertThat(capture.files()).anyMatch(file -> file.name().endsWith(BlobFile.SUFFIX));
                 assertThat(capture.get(KEY)).containsOnly(1);
             }
+        }
+    }
+
+    /** Two memory tables that wait for a slow disk stop the writes. */
+    @Test
+    @Timeout(120)
+    void aCaptureWaitsForTheEndOfAWriteStop(@TempDir Path folder) throws Exception {
+        RocksEngine.preload();
+        StoreFolder home = StoreFolder.open(folder);
+        try (RocksDatabase database = RocksDatabase.open(home, home.database(1))) {
+            database.db().pauseBackgroundWork();
+            CompletableFuture<Void> captured;
+            try {
+                for (byte value = 1; value <= 2; value++) {
+                    database.write(put(value));
+                    database.flushAndRun(() -> {}).join();
+                }
+                assertThat(database.property("rocksdb.is-write-stopped")).isOne();
+
+                captured = CompletableFuture.runAsync(() -> database.flushAndRun(() -> {}).join());
+
+                assertThatThrownBy(() -> captured.get(500, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            } finally {
+                database.db().continueBackgroundWork();
+            }
+            captured.join();
         }
     }
 
