@@ -2,7 +2,7 @@
 rem Runs Jangada on Windows: 'jangada --help'. Needs Java 25 or newer.
 rem
 rem   JANGADA_MEMORY      all memory of a server, such as 4g; default: half of the machine
-rem   JANGADA_JAVA_OPTS   further Java options for servers, 'snapshot', 'backup' and 'recover'
+rem   JANGADA_JAVA_OPTS   further Java options for servers and the commands that load data
 setlocal EnableExtensions DisableDelayedExpansion
 call :locate
 set "_jar=%_home%\java\jangada-cli.jar"

@@ -2,7 +2,7 @@ rem Sets the Java _options for _command. The start scripts call this file after 
 rem Windows is a platform for development, so this file omits the tuning and the class archive of bin/jangada.
 set _options=-Djangada.terminal=console -Djdk.console=java.base
 set _options=%_options% --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
-for %%c in (server lab recover snapshot backup) do if "%_command%"=="%%c" goto heap
+for %%c in (server lab recover snapshot backup object) do if "%_command%"=="%%c" goto heap
 if not "%_command%"=="bench" set _options=%_options% -XX:TieredStopAtLevel=1
 exit /b 0
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the launcher finds the memory of a server and divides it. A script in place of Java prints the options. */
 @Tag("process")
@@ -57,6 +58,15 @@ final class LauncherTest {
     void optionsOfTheUserWin(String variable, String present, String absent) throws IOException {
         write("options", "-XX:+UseParallelGC # -Xmx1m");
         assertThat(options("JANGADA_MEMORY=1g", variable)).contains(present).doesNotContain(absent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "object", "recover", "snapshot"})
+    void aCommandThatLoadsDataHasTheHeapOfAServerOrOfTheUser(String name) throws IOException {
+        assertThat(launch(name, "JANGADA_MEMORY=1g").output().lines()).contains("-Xmx448m");
+        assertThat(launch(name, "JANGADA_JAVA_OPTS=-Xmx8g").output().lines())
+                .filteredOn(option -> option.startsWith("-Xmx"))
+                .containsExactly("-Xmx8g");
     }
 
     /** Java 27 warns of the old name, and earlier versions reject the new one. */
@@ -120,7 +130,7 @@ final class LauncherTest {
 
     @Test
     void aSizeWithoutAUnitIsRejected() throws IOException {
-        ChildProcess.Finished finished = server("JANGADA_MEMORY=4096");
+        ChildProcess.Finished finished = launch("server", "JANGADA_MEMORY=4096");
         assertThat(finished.exitCode()).isEqualTo(2);
         assertThat(finished.output()).contains("JANGADA_MEMORY=4096", "at least 256m");
     }
@@ -148,12 +158,12 @@ final class LauncherTest {
     }
 
     private List<String> options(String... variables) throws IOException {
-        ChildProcess.Finished finished = server(variables);
+        ChildProcess.Finished finished = launch("server", variables);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
         return finished.output().lines().toList();
     }
 
-    private ChildProcess.Finished server(String... variables) throws IOException {
+    private ChildProcess.Finished launch(String name, String... variables) throws IOException {
         write("jdk/release", "JAVA_VERSION=\"" + javaVersion + "\"");
         assertThat(write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"")
                         .toFile()
@@ -162,7 +172,7 @@ final class LauncherTest {
         List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + System.getenv("PATH")));
         command.add("JAVA_HOME=" + folder.resolve("jdk"));
         command.addAll(List.of(variables));
-        command.addAll(StartScript.command("server"));
+        command.addAll(StartScript.command(name));
         return run(command);
     }
 
