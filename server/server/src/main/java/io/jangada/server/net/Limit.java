@@ -14,7 +14,7 @@ public enum Limit {
                     + " or handshakes of TLS"),
     HEADER_BYTES(64 << 10, "the headers are too large"),
     REQUEST_TIME(60, "the client took too long to send its request"),
-    REQUEST_BYTES("the request is larger than --max-request-bytes"),
+    REQUEST_BYTES("the request is larger than --max-request-bytes, or its JSON needs a higher JANGADA_MEMORY"),
     REQUEST_FIELDS(100_000, "the request has too many fields or levels"),
     LASTING_MEMORY("watches, streams and waiting locks fill their memory; close some, or raise JANGADA_MEMORY"),
     MEMORY_WAIT(10, "no memory became free in time; send less at once, or raise JANGADA_MEMORY"),

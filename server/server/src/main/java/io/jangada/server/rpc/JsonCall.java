@@ -106,7 +106,8 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     private void append(ByteBuf part) {
         try {
             // The JSON form of a message is larger than the message.
-            reader().requireAllowed((long) body.readableBytes() + part.readableBytes(), 2L * rules().maxMessageBytes());
+            long maxBytes = Math.min(2L * rules().maxMessageBytes(), charge().maxBytes() / (1 + CONVERSION_GROWTH));
+            reader().requireAllowed((long) body.readableBytes() + part.readableBytes(), maxBytes);
             int capacity = body.capacity();
             charge().add(Use.REQUESTS, body.writeBytes(part).capacity() - capacity);
         } catch (Throwable e) {
@@ -125,7 +126,9 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
         if (rejection != null) {
             end(rejection);
         } else {
-            long bytes = CONVERSION_GROWTH * body.readableBytes();
+            // The limit for the body leaves no memory for its spare capacity.
+            charge().add(Use.REQUESTS, body.writerIndex() - body.capacity());
+            long bytes = CONVERSION_GROWTH * body.capacity(body.writerIndex()).readableBytes();
             exchange().turns().add(() -> charge().withWork(bytes, () -> pass(this::convert)));
         }
     }

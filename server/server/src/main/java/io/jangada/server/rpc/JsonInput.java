@@ -14,6 +14,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -125,12 +126,15 @@ final class JsonInput extends JsonReader {
     }
 
     /** Reads an integer of 64 bits from a number or a string. */
-    long integer(boolean signed) throws IOException {
+    long integer(boolean signed, boolean isRevision) throws IOException {
         String expected = signed
                 ? "an integer from -9223372036854775808 to 9223372036854775807"
                 : "an integer from 0 to 18446744073709551615";
         String text = text(expected);
         BigInteger number = integerOf(text);
+        if (number != null && isRevision && text.toLowerCase(Locale.ROOT).contains("e")) {
+            throw wrongValue(text, "a revision without an exponent. The client may have rounded it; send all digits");
+        }
         if (number == null || number.bitLength() > (signed ? 63 : 64) || (!signed && number.signum() < 0)) {
             throw wrongValue(text, expected);
         }

@@ -141,8 +141,8 @@ final class MessageConverter {
         WireFormat.FieldType type = field.getLiteType();
         writeVarint((long) field.getNumber() << 3 | type.getWireType());
         switch (type) {
-            case INT64 -> writeVarint(input.integer(true));
-            case UINT64 -> writeVarint(input.integer(false));
+            case INT64 -> writeVarint(input.integer(true, isRevision(field)));
+            case UINT64 -> writeVarint(input.integer(false, false));
             case BOOL -> writeVarint(input.bool() ? 1 : 0);
             case ENUM -> writeVarint(enumNumber(field.getEnumType()));
             case STRING -> writeBytes(input.utf8());
@@ -150,6 +150,10 @@ final class MessageConverter {
             case MESSAGE -> nested(field.getMessageType(), level + 1);
             default -> throw new IllegalStateException("no JSON form for the type of " + field.getFullName());
         }
+    }
+
+    private static boolean isRevision(FieldDescriptor field) {
+        return field.getName().endsWith("revision") || field.getName().equals("rev");
     }
 
     private int enumNumber(EnumDescriptor type) throws IOException {

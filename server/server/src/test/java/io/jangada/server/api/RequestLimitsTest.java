@@ -170,6 +170,17 @@ class RequestLimitsTest {
         assertThat(post("/v3/watch", "application/json", body).status().code()).isEqualTo(200);
     }
 
+    /** The conversion needs eight times the body, so the budget suffices for about 1.6 MB. */
+    @ParameterizedTest
+    @CsvSource({"1100000, 200", "1220000, 200", "1300000, 400", "1500000, 400"})
+    void aJsonRequestFitsOrIsRejectedWithoutAWait(int valueBytes, int status) {
+        String body = "{\"key\":\"YQ==\",\"value\":\"" + "AAAA".repeat(valueBytes / 3) + "\"}";
+        AggregatedHttpResponse response =
+                post("/v3/kv/put", "application/json", body.getBytes(StandardCharsets.US_ASCII));
+        assertThat(response.status().code()).as(response.contentUtf8()).isEqualTo(status);
+        assertThat(budget.refusals(Limit.MEMORY_WAIT)).isZero();
+    }
+
     @Test
     void aTruncatedLastMessageEndsAStream() {
         assertThat(call("Watch/Watch", new byte[] {0, 0, 0, 0, 9, 1})).endsWith("the request has no complete message");

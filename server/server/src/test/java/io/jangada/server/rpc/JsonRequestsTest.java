@@ -101,6 +101,21 @@ class JsonRequestsTest {
         assertSame(RANGE, "{'limit':-0}", "{}");
     }
 
+    /** Lua writes a number with more than 14 digits in this form, and so rounds it. */
+    @Test
+    void aRevisionWithAnExponentIsRejected() {
+        for (String rounded : List.of("1.7995218479021e+15", "'1.7995218479021E15'", "1e1")) {
+            assertThat(List.of(
+                            rejection(RANGE, "{'revision':" + rounded + "}"),
+                            rejection(RANGE, "{'minModRevision':" + rounded + "}"),
+                            rejection(TXN, "{'compare':[{'create_revision':" + rounded + "}]}"),
+                            rejection(WATCH, "{'create_request':{'start_revision':" + rounded + "}}"),
+                            rejection(ElectionGrpc.getResignMethod(), "{'leader':{'rev':" + rounded + "}}")))
+                    .allMatch(text -> text.contains("a revision without an exponent"));
+        }
+        assertSame(RANGE, "{'revision':10.0}", "{'revision':10}");
+    }
+
     @Test
     void aNumberIsCheckedBeforeItIsExpanded() {
         for (String number : List.of(
