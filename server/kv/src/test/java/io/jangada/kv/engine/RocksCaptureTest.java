@@ -53,9 +53,11 @@ class RocksCaptureTest {
                 }
                 assertThat(database.property("rocksdb.is-write-stopped")).isOne();
 
-                captured = CompletableFuture.runAsync(() -> database.flushAndRun(() -> {}).join());
+                captured = CompletableFuture.runAsync(
+                        () -> database.flushAndRun(() -> {}).join());
 
-                assertThatThrownBy(() -> captured.get(500, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+                assertThatThrownBy(() -> captured.get(500, TimeUnit.MILLISECONDS))
+                        .isInstanceOf(TimeoutException.class);
             } finally {
                 database.db().continueBackgroundWork();
             }
