@@ -2,7 +2,7 @@
 import {call, controlNodes, stream} from './api.js';
 import {decode, toArray} from './bytes.js';
 import {confirm, field} from './dialog.js';
-import {count, h, hint, size} from './dom.js';
+import {count, exact, h, hint, size} from './dom.js';
 import {cluster, setProcesses} from './members.js';
 
 const NODE_COMMANDS = {
@@ -56,6 +56,10 @@ export function compact() {
     danger: true,
     ifUnknown: 'It is safe to repeat the compaction.',
     action: async () => {
+      const current = (await call('status')).header.revision;
+      if (exact(revision.value) > exact(current)) {
+        throw new Error(`The current revision is ${count(current)}. Choose that one or an earlier one.`);
+      }
       await call('compact', {revision: revision.value}).catch(error => {
         if (!error.message.includes('has been compacted')) throw error;
       });

@@ -52,7 +52,7 @@ async function send(name, request, signal) {
 
 function errorOf(body) {
   const {message, code, grpc_code} = body.error?.message ? body.error : body;
-  const text = message.replace(/^etcdserver: /, '').trim();
+  const text = message.replace(/^etcdserver: (mvcc: )?/, '').trim();
   const error = new Error(text.charAt(0).toUpperCase() + text.slice(1) + (text.endsWith('.') ? '' : '.'));
   error.denied = (code ?? grpc_code) === PERMISSION_DENIED;
   error.noLeader = text === 'no leader';

@@ -4,6 +4,7 @@ import {needsLogin, session} from './api.js';
 import {loginPrompt} from './dialog.js';
 import {button, clock, count, exact, h, hint, panel, size} from './dom.js';
 import {ANSWER_MILLIS, cluster, clusterEvents, indexPercent} from './members.js';
+import {isRoot} from './permissions.js';
 import {Reading} from './reading.js';
 import {merge} from './timeline.js';
 
@@ -77,7 +78,8 @@ function members() {
   // The cells cover enough entries to show the member that lags the most.
   const step = 10n ** BigInt(Math.max(0, Math.ceil(Math.log10(Number(end - slowest + 1n) / (CELLS - 4)))));
   const scale = {end, step, first: highest(0n, (end + step - 1n) / step - BigInt(CELLS)) * step + 1n};
-  return panel('Members and their logs', [button('Compact…', compact), button('Download backup…', downloadBackup)],
+  return panel('Members and their logs',
+    isRoot() && [button('Compact…', compact), button('Download backup…', downloadBackup)],
     session.control ? hint('Stop or pause the leader, and watch the others elect a new one.') : '',
     cluster.members.map(member => row(member, scale)),
     h('ul.legend', null,
@@ -92,7 +94,7 @@ function row(member, scale) {
   const role = failure || (!down && ROLES[member.state.role]) || 'Unknown';
   const kind = failure ? 'bad' : {Leader: 'leader', Follower: 'plain', Learner: 'plain'}[role] ?? 'warning';
   const action = (verb, onclick) => button(verb, onclick, {'aria-label': `${verb}: ${member.name}`});
-  return h('article.member' + (down ? '.down' : ''), {'data-name': member.name},
+  return h('article.member' + (down ? '.down' : ''), {'data-name': member.name, tabindex: -1},
     h('div', null,
       h('h3', null, member.name, h('span.badge.' + kind, null, role)),
       health(member),
@@ -102,7 +104,7 @@ function row(member, scale) {
     member.state ? log(member, scale) : h('div'),
     h('div.tools', null,
       (VERBS[member.process] ?? []).map(verb => action(verb, () => controlNode(member, verb))),
-      member.voter && !failure && cluster.leader && member !== cluster.leader
+      isRoot() && member.voter && !failure && cluster.leader && member !== cluster.leader
         && action('Make leader', () => transferLeadership(member))));
 }
 

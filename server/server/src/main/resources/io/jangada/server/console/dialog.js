@@ -34,9 +34,13 @@ export function confirm({title, content, verb, danger, action, ifUnknown, outcom
   let isUnknown = false;
   // The result can arrive after a logout.
   const report = text => (!user || user === session.user) && notify(text);
+  // The action can remove the button that has opened the dialog.
+  const section = document.activeElement.closest('[tabindex="-1"]');
   const succeeded = text => {
     report(text);
+    if (!dialog.open) return;
     dialog.close();
+    section?.focus({preventScroll: true});
   };
   const onsubmit = async event => {
     event.preventDefault();

@@ -6,6 +6,7 @@ import {loginPrompt} from './dialog.js';
 import {address, button, count, counted, h, hint, panel, table, update} from './dom.js';
 import {editKey} from './edit.js';
 import {listPage, readableRows, searchPage} from './listing.js';
+import {mayWrite} from './permissions.js';
 import {Reading} from './reading.js';
 import {valuePanel} from './value.js';
 
@@ -34,8 +35,10 @@ export function showKeys(view, signal) {
     location.hash = addressOf({...place, key});
     reloadList();
   };
+  const create = button('New key…', () => editKey({key: place.prefix}, created));
+  mayWrite().then(allowed => create.hidden = !allowed);
   view.append(h('div.columns', null,
-    panel('Keys', button('New key…', () => editKey({key: place.prefix}, created)),
+    panel('Keys', create,
       h('form.search', {onsubmit, role: 'search'}, input, part, h('button', {type: 'submit'}, 'Show')), list),
     h('div.view', null, value.element, changes.element)));
 
@@ -82,7 +85,8 @@ export function showKeys(view, signal) {
   async function read(replaced) {
     const {prefix, from, part} = place;
     try {
-      return await (part ? searchPage(prefix, from, part, replaced) : listPage(prefix, from, replaced));
+      return await (part ? searchPage(prefix, from, key => key.includes(part), replaced)
+        : listPage(prefix, from, replaced));
     } catch (error) {
       throw Object.assign(error, {readable: error.denied && await readableRows()});
     }

@@ -1,6 +1,7 @@
 // Lists the keys with a prefix like files and folders, and searches them. The work for each page has a bound.
-import {call, range, session} from './api.js';
+import {range} from './api.js';
 import {decode, prefixEnd, rangeOf} from './bytes.js';
+import {readableRanges} from './permissions.js';
 
 const ROWS = 50;
 const SEARCH = {keys: 50_000, bytes: 16 << 20, batch: 1000};
@@ -45,13 +46,13 @@ export async function listPage(prefix, from, signal) {
 }
 
 /**
- * Returns one page of the keys with a prefix that contain `part`: its `rows`, the number of keys that were `searched`,
+ * Returns one page of the keys with a prefix that are wanted: its `rows`, the number of keys that were `searched`,
  * and the key `next` at which the search continues. If it is `limited`, the user may read only a part of the prefix.
  */
-export async function searchPage(prefix, from, part, signal) {
+export async function searchPage(prefix, from, isWanted, signal) {
   const whole = {start: from > prefix ? from : prefix, end: prefixEnd(prefix)};
   try {
-    return await search([whole], part, signal);
+    return await search([whole], isWanted, signal);
   } catch (error) {
     const readable = error.denied ? await readableRanges() : [];
     if (readable.length === 0) throw error;
@@ -60,7 +61,7 @@ export async function searchPage(prefix, from, part, signal) {
         start: start > whole.start ? start : whole.start, end: isBefore(end, whole.end) ? end : whole.end,
       }))
       .sort((a, b) => a.start < b.start ? -1 : 1);
-    return {...await search(ranges, part, signal), limited: true};
+    return {...await search(ranges, isWanted, signal), limited: true};
   }
 }
 
@@ -68,7 +69,7 @@ export async function searchPage(prefix, from, part, signal) {
 const isBefore = (key, end) => end === '\0' || (key !== '\0' && key < end);
 
 /** Searches ranges that are sorted by their start, and may overlap. */
-async function search(ranges, part, signal) {
+async function search(ranges, isWanted, signal) {
   const rows = [];
   let [next, searched, bytes, limit] = ['\0', 0, 0, SEARCH.batch];
   for (const {start, end} of ranges) {
@@ -89,7 +90,7 @@ async function search(ranges, part, signal) {
         if (rows.length === ROWS || searched === SEARCH.keys || bytes > SEARCH.bytes) {
           return {rows, searched, next: key};
         }
-        if (key.includes(part)) rows.push({key, kv});
+        if (isWanted(key, kv)) rows.push({key, kv});
         searched++;
         bytes += key.length;
         next = key + '\0';
@@ -97,13 +98,6 @@ async function search(ranges, part, signal) {
     }
   }
   return {rows, searched, next: null};
-}
-
-/** Returns the ranges that the roles of the user may read. A range with `isKey` is a permission for one key. */
-async function readableRanges() {
-  const roles = await Promise.all((session.roles ?? []).map(role => call('role', {role}).catch(() => ({}))));
-  return roles.flatMap(role => role.perm ?? []).filter(permission => permission.permType !== 'WRITE')
-    .map(({key, range_end}) => ({start: decode(key), end: decode(range_end) || decode(key) + '\0', isKey: !range_end}));
 }
 
 /** Returns the keys and prefixes that the roles of the user may read, as rows. */

@@ -3,8 +3,9 @@ import {range} from './api.js';
 import {brief, decode, hexDump, hexId, indentJson, show, toText} from './bytes.js';
 import {notify} from './dialog.js';
 import {address, button, count, exact, h, hint, size, update} from './dom.js';
-import {deleteKey, draftEvents, editKey, hasDraft} from './edit.js';
+import {deleteKey, draftEvents, editKey, hasDraft, mayBeDeleted} from './edit.js';
 import {describe, fieldsAsText, isProtobuf} from './kubernetes.js';
+import {mayWrite} from './permissions.js';
 import {Reading} from './reading.js';
 
 const VERSIONS = 8;
@@ -30,7 +31,7 @@ export function valuePanel(signal, changed) {
   // The data has the `current` version, all known `versions` from that one on, and whether older ones are `compacted`.
   const reading = new Reading(signal, {ofStore: true, byRevision: true, render});
   const element = h('section.panel', {id: 'value', tabindex: -1, 'aria-label': 'Selected key'}, title, reading.element);
-  // `pinned` is an older version that the user has chosen.
+  // `pinned` is an older version that the user has chosen. If the key `isReadOnly`, the user may not write it.
   let state = {key: ''};
   let following = new AbortController();
   draftEvents.addEventListener('change', () => reading.draw(), {signal});
@@ -86,14 +87,24 @@ export function valuePanel(signal, changed) {
   }
 
   function render(data) {
-    const {key} = state;
+    const {key, isReadOnly} = state;
     const current = data?.current;
+    const pinned = current && state.pinned;
+    const badge = text => h('span.badge.warning', null, text);
     update(title, key ? h('h2.key', null, brief(key, 1000)) : hint('Select a key to see its value and its versions.'),
       h('div.tools', null,
-        key && hasDraft(key) && h('span.badge.warning', null, 'Unsaved draft'),
-        key && (current || hasDraft(key)) && button('Edit…', () => editKey({key, kv: current, exists: true}, edited)),
-        current && button('Delete…', () => deleteKey(key, current, edited))));
-    return data && (current ? details(state.pinned ?? current, data) : hint('This key does not exist.'));
+        key && hasDraft(key) && badge('Unsaved draft'),
+        current && mayBeDeleted(key, current) && badge('Deletion may be pending'),
+        // A change replaces the current value, so the user must see that one.
+        pinned ? [badge('Older version'), button('Show the current value', () => pin(data.versions[0]))]
+          : isReadOnly ? h('span.badge.plain', null, 'Read-only') : actions(key, current)));
+    return data && (current ? details(pinned ?? current, data) : hint('This key does not exist.'));
+  }
+
+  function actions(key, current) {
+    return [
+      key && (current || hasDraft(key)) && button('Edit…', () => editKey({key, kv: current, exists: true}, edited)),
+      current && button('Delete…', () => deleteKey(key, current, edited))];
   }
 
   function details(kv, {versions, compacted}) {
@@ -135,6 +146,7 @@ export function valuePanel(signal, changed) {
     reading.element.hidden = !key;
     if (!key) return;
     if (moveFocus) element.focus();
+    attempt(async mine => mine.isReadOnly = !await mayWrite(key));
     reading.follow(AbortSignal.any([signal, following.signal]), 1000, readKey);
   }
 

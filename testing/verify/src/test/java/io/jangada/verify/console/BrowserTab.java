@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ final class BrowserTab implements AutoCloseable {
 
     private final Map<Integer, CompletableFuture<JsonObject>> answers = new ConcurrentHashMap<>();
     private final List<String> errors = new CopyOnWriteArrayList<>();
+    private final BlockingQueue<String> pageEvents = new LinkedBlockingQueue<>();
     private final ChildProcess process;
     private final WebSocket socket;
     private @Nullable String session;
@@ -56,8 +59,8 @@ final class BrowserTab implements AutoCloseable {
                         "--user-data-dir=" + folder.resolve("profile"),
                         "about:blank"),
                 folder,
-                Map.of("TMPDIR", folder.toString()),
-                folder.resolve("chromium.log"));
+                Map.of("TMPDIR", folder.toString(), "HOME", folder.toString()),
+                Files.createTempFile(folder, "chromium", ".log"));
         Waiting.until("the browser listens", LIMIT, () -> process.log().matches("(?s).*ws://\\S+\n.*"), process::log);
         URI address = URI.create(process.log().replaceFirst("(?s).*(ws://\\S+)\n.*", "$1"));
         socket = HttpClient.newHttpClient()
@@ -78,11 +81,16 @@ final class BrowserTab implements AutoCloseable {
 
     /** Returns the browser of this machine. Skips the test if there is none. */
     static Path program() {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                .flatMap(each -> Stream.of(Path.of(each, "chromium"), Path.of(each, "chromium-browser")))
+        return program("chromium chromium-browser", "chromium");
+    }
+
+    /** Returns the program with one of these names, which spaces separate. Skips the test if there is none. */
+    static Path program(String names, String debianPackage) {
+        return Stream.of((System.getenv().getOrDefault("PATH", "") + ":/usr/sbin").split(":"))
+                .flatMap(each -> Stream.of(names.split(" ")).map(name -> Path.of(each, name)))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseGet(() -> abort("chromium is not installed (package chromium)"));
+                .orElseGet(() -> abort("the package " + debianPackage + " is not installed"));
     }
 
     private final class Receiver implements WebSocket.Listener {
@@ -103,6 +111,8 @@ final class BrowserTab implements AutoCloseable {
     private void receive(JsonObject message) {
         if (message.has("id")) {
             answerTo(message.get("id").getAsInt()).complete(message);
+        } else if (message.get("method").getAsString().matches("Page.(javascriptDialogOpening|frameNavigated)")) {
+            pageEvents.add(message.get("method").getAsString());
         } else if (message.get("method").getAsString().equals("Runtime.exceptionThrown")
                 || message.toString().contains("\"source\":\"security\"")) {
             errors.add(message.toString());
@@ -137,6 +147,19 @@ final class BrowserTab implements AutoCloseable {
 
     void open(String url) {
         send("Page.navigate", Map.of("url", url));
+    }
+
+    /** Reloads the page, unless the browser asks first. Returns whether it has asked. */
+    boolean asksBeforeReload() {
+        send("Page.enable", Map.of());
+        pageEvents.clear();
+        send("Page.reload", Map.of());
+        Waiting.until("the reload", LIMIT, () -> !pageEvents.isEmpty(), errors::toString);
+        boolean asks = pageEvents.remove().contains("Dialog");
+        if (asks) {
+            send("Page.handleJavaScriptDialog", Map.of("accept", false));
+        }
+        return asks;
     }
 
     /** Sets the size of the window, and the color scheme {@code light} or {@code dark}. */

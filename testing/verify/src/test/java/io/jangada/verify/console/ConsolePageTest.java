@@ -204,6 +204,7 @@ class ConsolePageTest {
         tab.evaluate("history.back()");
         tab.press("#value", "2");
         tab.awaitText("#value pre", "second");
+        tab.press("#value", "Show the current value");
         tab.press("#value", "Edit…");
         tab.type("value", "fourth");
         tab.confirm("Save");
@@ -249,7 +250,7 @@ class ConsolePageTest {
 
     /** The view is updated twice a second, which must not move the focus. */
     private static void tabReachesEachControl(BrowserTab tab) {
-        String controls = "[...document.querySelectorAll('a, button, [tabindex]')]";
+        String controls = "[...document.querySelectorAll('a, button, [tabindex=\"0\"]')]";
         int count = Integer.parseInt(tab.evaluate(controls + ".length"));
         assertThat(count).isGreaterThan(15);
         for (int i = 0; i < count; i++) {
@@ -325,7 +326,7 @@ class ConsolePageTest {
         tab.awaitText("#value pre", "of another client");
         tab.press("#value", "Edit…");
         tab.type("value", "olá");
-        tab.confirm("Save");
+        tab.confirm("Overwrite");
         assertThat(get("/app/new").get(0).getValue().toStringUtf8()).isEqualTo("olá");
         assertThat(get("/app/new").get(0).getVersion()).isEqualTo(3);
         tab.awaitText("#value pre", "olá");
@@ -465,6 +466,7 @@ class ConsolePageTest {
     private void showsAFailover(BrowserTab tab) throws IOException {
         command(tab, "n1", "Stop");
         tab.awaitText(member("n1"), "Stopped");
+        assertThat(tab.evaluate("document.activeElement.dataset.name")).isEqualTo("n1");
         tab.await("/^n[23]$/.test(document.getElementById('leader').innerText)");
         String leader = leaderOf(tab);
         tab.awaitText(".timeline", leader + " is the leader of term " + tab.text(".figures :nth-child(2) dd"));
@@ -516,24 +518,19 @@ class ConsolePageTest {
         Objects.requireNonNull(auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("reader")
                 .setPerm(Permission.newBuilder()
+                        .setPermType(Permission.Type.READWRITE)
                         .setKey(ByteString.copyFromUtf8("/app/"))
                         .setRangeEnd(ByteString.copyFromUtf8("/app0")))
                 .build()));
         Objects.requireNonNull(auth.authEnable(AuthEnableRequest.getDefaultInstance()));
     }
 
-    private static void logIn(BrowserTab tab, String user) {
+    static void logIn(BrowserTab tab, String user) {
         tab.press("header", "Log in");
         tab.type("user", user);
         tab.type("password", user + "-password");
         tab.confirm("Log in");
         tab.awaitText("header", " as " + user);
-    }
-
-    private static void isDenied(BrowserTab tab, String verb) {
-        tab.press("dialog", verb);
-        tab.awaitText("dialog", "Permission denied");
-        tab.press("dialog", "Cancel");
     }
 
     private void limitsAUser(BrowserTab tab) throws IOException {
@@ -550,9 +547,7 @@ class ConsolePageTest {
         tab.awaitText("#value", "Permission denied");
         tab.awaitText("#changes", "ermission denied");
         assertThat(tab.text("main")).doesNotContain("/jobs", "swordfish");
-        tab.press("main", "New key…");
-        tab.type("key", "mine");
-        isDenied(tab, "Save");
+        tab.await("!document.querySelector('main').innerText.includes('New key')");
         tab.press("header", "Leases");
         tab.awaitText("main", "Permission denied");
         assertThat(tab.text("main")).doesNotContain("/locks");
@@ -560,13 +555,8 @@ class ConsolePageTest {
         tab.awaitText("#usage", "Permission denied");
         tab.awaitText("#slow", "Only users with the role root");
         tab.press("header", "Cluster");
-        tab.press("main", "Make leader");
-        isDenied(tab, "Transfer leadership");
-        tab.press("main", "Compact…");
-        isDenied(tab, "Compact");
-        tab.press("main", "Download backup…");
-        isDenied(tab, "Download");
-        assertThat(tab.text(member("n1"))).doesNotContain("Stop", "Pause");
+        tab.awaitText("main", "Timeline");
+        assertThat(tab.text("main")).doesNotContain("Make leader", "Compact", "Download", "Stop", "Pause");
         assertThat(tab.evaluate("import('./api.js').then(api => Object.keys(api.session))"))
                 .contains("user")
                 .doesNotContain("secret");
@@ -582,7 +572,7 @@ class ConsolePageTest {
         tab.press("#list", "config");
         tab.press("#value", "Edit…");
         tab.type("value", "draft");
-        isDenied(tab, "Save");
+        tab.confirm("Cancel");
     }
 
     private static void keepsADraftUntilTheLogout(BrowserTab tab) {

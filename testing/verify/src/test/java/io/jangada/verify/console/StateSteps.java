@@ -117,7 +117,7 @@ record StateSteps(BrowserTab tab, IntFunction<ServerEndpoint> nodes) {
         assertThat(tab.evaluate("document.querySelector('textarea').value")).isEqualTo("draft");
         assertThat(get("/state/m").getValue()).isEqualTo(utf8("of another client"));
         tab.picture("conflict");
-        tab.confirm("Save");
+        tab.confirm("Overwrite");
         assertThat(get("/state/m").getValue()).isEqualTo(utf8("draft"));
         tab.awaitText("#value pre", "draft");
         assertThat(tab.text("#value")).doesNotContain("Unsaved");
