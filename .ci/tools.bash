@@ -24,8 +24,8 @@ install_debian() {
         as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$package" > /dev/null \
             || echo "could not install $package: the tests that need it are skipped"
         # Debian starts the services that it installs, and etcd takes the port that ./jangada dev uses.
-        if [ "$package" = etcd-server ] || [ "$package" = prometheus ]; then
-            as_root service "${package%-server}" stop > /dev/null 2>&1 || true
+        if [[ $package =~ ^(etcd-server|prometheus|nginx-light)$ ]]; then
+            as_root service "${package%-*}" stop > /dev/null 2>&1 || true
         fi
     done
 }

@@ -243,7 +243,8 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     private void write(int status, ByteBuf text) {
         if (!started) {
             started = true;
-            exchange().begin(status, Response.JSON, Map.of());
+            // Otherwise, nginx holds the messages of a stream back until its buffer is full.
+            exchange().begin(status, Response.JSON, streams ? Map.of("x-accel-buffering", "no") : Map.of());
         }
         exchange().write(text);
     }
