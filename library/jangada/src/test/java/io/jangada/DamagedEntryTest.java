@@ -10,13 +10,13 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.folders.LiveFolder;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class DamagedEntryTest {
     /** Overwrites the first byte of this text in each file that contains it, and returns the number of these files. */
     private static int damage(Path data, String text) throws IOException {
         int damaged = 0;
-        try (Stream<Path> files = Files.walk(data)) {
+        try (Stream<Path> files = LiveFolder.walk(data)) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".log")).toList()) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

@@ -10,6 +10,7 @@ import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.folders.LiveFolder;
 import io.jangada.rig.RealRig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -129,7 +130,7 @@ class RestoreSnapshotTest {
     @Test
     void theNodeComputesNoDigestOfAFileThatNeedsNone() throws IOException {
         node.takeSnapshot().join();
-        try (var stored = java.nio.file.Files.walk(rig.path("n1"))) {
+        try (var stored = LiveFolder.walk(rig.path("n1"))) {
             assertThat(stored.map(path -> String.valueOf(path.getFileName())))
                     .filteredOn(name -> name.matches("0{8}.*[.]part"))
                     .hasSize(1);

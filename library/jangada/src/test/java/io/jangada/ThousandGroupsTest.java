@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Transport;
+import io.jangada.folders.LiveFolder;
 import io.jangada.node.WorkerPool;
 import io.jangada.rig.RealRig;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -135,7 +135,7 @@ class ThousandGroupsTest {
     }
 
     private long fileBytes() throws IOException {
-        try (Stream<Path> files = Files.walk(rig.path(""))) {
+        try (Stream<Path> files = LiveFolder.walk(rig.path(""))) {
             return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }

@@ -12,6 +12,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
+import io.jangada.folders.LiveFolder;
 import io.jangada.rig.RealRig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +57,7 @@ final class RocksDamageTest {
     }
 
     private static Path find(Path below, String part) throws IOException {
-        try (Stream<Path> all = Files.walk(below)) {
+        try (Stream<Path> all = LiveFolder.walk(below)) {
             return all.filter(file -> String.valueOf(file.getFileName()).contains(part))
                     .sorted()
                     .findFirst()

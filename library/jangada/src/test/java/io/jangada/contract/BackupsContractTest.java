@@ -28,6 +28,7 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.folders.LiveFolder;
 import io.jangada.rig.RealRig;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -120,7 +121,7 @@ final class BackupsContractTest {
         for (RaftNode<String> node : group.all()) {
             assertThat(nodes.read(node)).isEqualTo("unknown a");
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = LiveFolder.walk(folder)) {
             assertThat(files).noneMatch(file -> file.toString().endsWith(".backup"));
         }
     }

@@ -6,10 +6,10 @@ import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DefragmentRequest;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.folders.LiveFolder;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.config.Setting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -49,7 +49,7 @@ class DefragmentTest {
                             .defragment(DefragmentRequest.getDefaultInstance())
                             .hasHeader())
                     .isTrue();
-            try (Stream<Path> files = Files.walk(servers.dataOf(0))) {
+            try (Stream<Path> files = LiveFolder.walk(servers.dataOf(0))) {
                 long bytes = files.filter(file -> !file.toString().matches(".*\\.(log|spare|tmp|so)"))
                         .mapToLong(file -> file.toFile().length())
                         .sum();

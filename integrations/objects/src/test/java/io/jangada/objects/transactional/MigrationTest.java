@@ -15,6 +15,7 @@ import io.jangada.core.config.Limits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.folders.LiveFolder;
 import io.jangada.objects.Command;
 import io.jangada.objects.CommandContext;
 import io.jangada.objects.ObjectSchema;
@@ -356,7 +357,7 @@ final class MigrationTest {
     }
 
     private static List<Path> backupsIn(ObjectGroup members) throws IOException {
-        try (Stream<Path> files = Files.walk(members.path("member0"))) {
+        try (Stream<Path> files = LiveFolder.walk(members.path("member0"))) {
             return files.filter(file -> file.toString().contains("replaced-")).toList();
         }
     }

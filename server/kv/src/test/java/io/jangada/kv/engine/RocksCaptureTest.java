@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
+import io.jangada.folders.LiveFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ class RocksCaptureTest {
         try (Engine engine = RocksEngine.open(folder)) {
             engine.write(put((byte) 1));
             engine.flush();
-            try (Stream<Path> files = Files.walk(folder)) {
+            try (Stream<Path> files = LiveFolder.walk(folder)) {
                 Path values = files.filter(file -> file.toString().endsWith(BlobFile.SUFFIX))
                         .findFirst()
                         .orElseThrow();
@@ -95,7 +96,7 @@ class RocksCaptureTest {
     }
 
     private static Path find(Path folder, String part) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = LiveFolder.walk(folder)) {
             return files.filter(file -> String.valueOf(file.getFileName()).contains(part))
                     .findFirst()
                     .orElseThrow();

@@ -19,7 +19,8 @@ final class HouseClasses {
     /** The package of the copies in the jar of the embedded server. */
     private static final String COPIES = "/io/jangada/embedded/shaded/";
 
-    private static final Pattern TEST_SUPPORT = Pattern.compile(".*/io/jangada/(defects|delays|hangs|ports|seeds)/.*");
+    private static final Pattern TEST_SUPPORT =
+            Pattern.compile(".*/io/jangada/(defects|delays|folders|hangs|ports|seeds)/.*");
 
     private HouseClasses() {}
 

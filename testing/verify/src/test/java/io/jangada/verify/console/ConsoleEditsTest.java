@@ -10,10 +10,13 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 final class ConsoleEditsTest extends SingleServerPage {
     /** Fails the next write as a broken connection does. The function {@code deliver} sends it later. */
-    private static final String HOLD_WRITE =
-            "(window.real = fetch, window.fetch = (url, options) => url.endsWith('txn')"
-                    + " ? (window.deliver = () => real(url, {...options, signal: null}), window.fetch = real, Promise.reject())"
-                    + " : real(url, options))";
+    private static final String HOLD_WRITE = """
+            window.real = fetch, window.fetch = (url, options) => {
+              if (!url.endsWith('txn')) return real(url, options);
+              window.deliver = () => real(url, {...options, signal: null});
+              window.fetch = real;
+              return Promise.reject();
+            }""";
 
     @Test
     void anOlderVersionIsLabeledAndCannotBeChanged() throws IOException {
