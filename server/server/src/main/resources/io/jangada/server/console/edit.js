@@ -59,7 +59,7 @@ async function change(key, kv, operation) {
   const {succeeded, responses} = await call('txn', request).catch(error => {
     if (error.message === 'Permission denied.') {
       error.message += ' The console needs the permissions to read and to write this key, because it checks for the'
-        + ' changes of other clients. The command line needs only that to write.';
+        + ' changes of other clients. The command line needs only the permission to write.';
     }
     throw error;
   });
