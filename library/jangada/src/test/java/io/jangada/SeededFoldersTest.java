@@ -1,6 +1,5 @@
 package io.jangada;
 
-import static io.jangada.rig.Outcomes.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,7 +55,7 @@ class SeededFoldersTest {
                         rig.withPeers(builder(kind, id, rig.path(kind + "-" + use + id), lines.get(id - 1)), id, 2);
                 nodes.add(rig.start(withBackup ? builder.initialState(rig.path("backup")) : builder));
             }
-            until(() -> nodes.get(0).status().ready());
+            nodes.get(0).readBarrier().join();
             nodes.get(0).propose("c".getBytes(UTF_8)).join();
             for (int i = 0; i < 2; i++) {
                 assertThat(String.join("", nodes.get(i).read(lines.get(i)::all).join()))

@@ -1,10 +1,7 @@
 package io.jangada.admin;
 
-import static io.jangada.rig.Outcomes.until;
-
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
-import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.NodeId;
@@ -82,10 +79,11 @@ public final class AdminHosts extends RealRig {
     /** Returns the count after one more command. */
     Object count(GroupId group) {
         NodeId member = admin().members(group).membership().voters().get(0);
-        RaftNode<?> node = latestHost(member.value()).node(group).orElseThrow();
-        // A follower can lose the outcome of a command while it enters an epoch, or catches up with a snapshot.
-        until(() -> node.status().ready());
-        return node.propose(new byte[1], Duration.ofMinutes(1)).join();
+        return latestHost(member.value())
+                .node(group)
+                .orElseThrow()
+                .propose(new byte[1], Duration.ofMinutes(1))
+                .join();
     }
 
     List<Integer> replicaCounts() {

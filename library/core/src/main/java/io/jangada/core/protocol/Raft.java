@@ -234,6 +234,11 @@ public final class Raft {
         return roles.awaitsEpoch();
     }
 
+    /** Like {@link #awaitsEpoch}, but also before this node has an entry of its current term. */
+    public boolean termAwaitsEpoch() {
+        return roles.termAwaitsEpoch();
+    }
+
     /**
      * Returns a peer whose existing group rejects this node with its empty log, or {@link NodeId#NONE}. A rejected node
      * neither votes nor stands, so that it cannot found a second group.

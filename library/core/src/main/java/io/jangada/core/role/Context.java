@@ -196,6 +196,11 @@ final class Context {
         return Epochs.awaits(snapshotTerm(), log.lastTerm());
     }
 
+    /** Like {@link #awaitsEpoch}, but also before this node has an entry of its current term. */
+    boolean termAwaitsEpoch() {
+        return Epochs.awaits(snapshotTerm(), term());
+    }
+
     private long snapshotTerm() {
         SnapshotMeta snapshot = log.snapshot();
         return snapshot == null ? log.termAt(log.baseIndex()) : snapshot.term();

@@ -189,6 +189,10 @@ public final class Roles {
         return context.awaitsEpoch();
     }
 
+    public boolean termAwaitsEpoch() {
+        return context.termAwaitsEpoch();
+    }
+
     public boolean isRemoved() {
         return removal.isRemoved();
     }

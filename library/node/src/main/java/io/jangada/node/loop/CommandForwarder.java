@@ -66,6 +66,10 @@ public final class CommandForwarder {
                 forward(proposals.unanswered(status.term()), 0, true, turn);
             }
         }
+        if (remote && turn.raft().termAwaitsEpoch()) {
+            // The snapshot of the epoch could overtake the leader's answer, and the outcome would then be unknown.
+            return;
+        }
         Consumer<byte[]> preparation = rests(turn, nowNanos) ? null : prepareSessions(status, nowNanos);
         if (preparation == null) {
             return;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.RaftHost;
 import io.jangada.admin.AdminServer;
 import io.jangada.api.GroupId;
-import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.cli.Main;
@@ -30,8 +29,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,16 +129,11 @@ final class VerdictTest {
     }
 
     private Object count(int host, int group) {
-        RaftNode<?> node =
-                requireNonNull(hosts.get(host)).node(new GroupId(group)).orElseThrow();
-        // A follower can lose the outcome of a command while it enters an epoch, or catches up with a snapshot.
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!node.status().ready()
-                && node.status().raft().membership().membership().isVoter(NodeId.of(host))) {
-            assertThat(System.nanoTime() - deadline).as("%s", node.status()).isNegative();
-            LockSupport.parkNanos(5_000_000);
-        }
-        return node.propose(new byte[1], Duration.ofMinutes(1)).join();
+        return requireNonNull(hosts.get(host))
+                .node(new GroupId(group))
+                .orElseThrow()
+                .propose(new byte[1], Duration.ofMinutes(1))
+                .join();
     }
 
     @Test
