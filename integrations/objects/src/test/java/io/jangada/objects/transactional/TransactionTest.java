@@ -235,7 +235,8 @@ final class TransactionTest {
             for (int i = 0; i < 600; i++) {
                 calls.add(three.<Bank>member(i % 3).execute(new Deposit("ana", 1)));
             }
-            calls.get(calls.size() - 590).join();
+            // Two changes of the leader can reject a command, so those of the previous round must end first.
+            calls.subList(0, calls.size() - 589).forEach(CompletableFuture::join);
             int leader = three.leader();
             three.member(leader)
                     .node()
