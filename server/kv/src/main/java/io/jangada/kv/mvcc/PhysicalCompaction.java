@@ -283,6 +283,11 @@ public final class PhysicalCompaction {
             if (usesTimer) {
                 LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(MILLIS_FOR_WATCHES));
                 removeBefore(wanted);
+            } else {
+                // The check of the watches can request a removal itself. A virtual clock would never end that loop.
+                synchronized (this) {
+                    removalDue = !waiting.isEmpty();
+                }
             }
             return;
         }
