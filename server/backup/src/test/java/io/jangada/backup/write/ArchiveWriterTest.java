@@ -234,6 +234,13 @@ final class ArchiveWriterTest extends WithRigs {
         ArchiveRig rig = rig();
         rig.interval = SHORT_INTERVAL;
         RigMember leader = rig.leader();
+        rig.put("key", "first");
+        leader.awaitArchived();
+        // This comes first. After a gap, a check in progress would record the earlier span in the new archive.
+        Files.move(rig.archive, folder.resolve("elsewhere"));
+        ArchiveRig.await(() -> hasFullBackup(rig), () -> "a new archive");
+        rig.assertComplete(1);
+
         for (int i = 0; i < 2; i++) {
             rig.put("key", "value" + i);
             leader.awaitArchived();
@@ -242,10 +249,6 @@ final class ArchiveWriterTest extends WithRigs {
                 rig.timeline().spans().get(0).segments().get(0).path()));
         ArchiveRig.await(() -> rig.timeline().spans().size() == 2, () -> "a new full backup");
         assertThat(rig.restore(rig.timeline(), RestoreGoal.LATEST)).isEqualTo(rig.currentHash());
-
-        Files.move(rig.archive, folder.resolve("elsewhere"));
-        ArchiveRig.await(() -> hasFullBackup(rig), () -> "a new archive");
-        rig.assertComplete(1);
     }
 
     private static boolean hasFullBackup(ArchiveRig rig) {
