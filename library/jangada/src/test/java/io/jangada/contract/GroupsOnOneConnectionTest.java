@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,12 @@ class GroupsOnOneConnectionTest {
     /** The clock of the nodes counts ticks, so that a pause of the JVM causes no election. */
     private final AtomicLong nowNanos = new AtomicLong();
 
+    /**
+     * The time from which the clock is ten times slower. A sender without CPU time is silent, which rightly causes an
+     * election. So a backlog lets the time pass only while a link carries it.
+     */
+    private final AtomicLong slowFromNanos = new AtomicLong(Long.MAX_VALUE);
+
     @AfterEach
     void close() throws Exception {
         for (AutoCloseable each : open) {
@@ -86,12 +93,18 @@ class GroupsOnOneConnectionTest {
     void aBacklogOfOneGroupCausesNoElectionInAnother(@TempDir Path folder) throws Exception {
         start(folder, Timing.ofMillis(200, 3_000, 4_500));
         long term = orders.get(0).status().raft().term();
+        List<String> roles = new CopyOnWriteArrayList<>();
+        orders.forEach(node -> node.onStatusChange(now -> roles.add(nowNanos.get() / 1_000_000 + " ms: "
+                + now.raft().self() + " " + now.raft().role() + " " + now.raft().term())));
+        slowFromNanos.set(0);
         CompletableFuture.allOf(IntStream.range(0, 10)
                         .mapToObj(i -> files.get(0).propose(new byte[300_000]))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
         orders.forEach(node -> node.readBarrier().join());
-        assertThat(orders).allMatch(node -> node.status().raft().term() == term);
+        assertThat(orders)
+                .as(roles::toString)
+                .allMatch(node -> node.status().raft().term() == term);
     }
 
     private static void upload(LocalNode<Long> node) {
@@ -103,7 +116,7 @@ class GroupsOnOneConnectionTest {
         threads.submit(() -> {
             while (true) {
                 Thread.sleep(10);
-                nowNanos.addAndGet(10_000_000);
+                nowNanos.addAndGet(nowNanos.get() < slowFromNanos.get() ? 10_000_000 : 1_000_000);
             }
         });
         Map<NodeId, InetSocketAddress> links = new TreeMap<>();
@@ -164,7 +177,7 @@ class GroupsOnOneConnectionTest {
         }
     }
 
-    private static boolean copy(Socket from, Socket to) throws IOException, InterruptedException {
+    private boolean copy(Socket from, Socket to) throws IOException, InterruptedException {
         try (from;
                 to) {
             byte[] buffer = new byte[16 << 10];
@@ -173,6 +186,7 @@ class GroupsOnOneConnectionTest {
             boolean idle = true;
             for (int size = in.read(buffer); size > 0; size = in.read(buffer)) {
                 to.getOutputStream().write(buffer, 0, size);
+                slowFromNanos.accumulateAndGet(nowNanos.get() + size * 1_000_000L / BYTES_PER_MILLI, Math::max);
                 // A backlog keeps its schedule, so that late wake-ups on a busy machine do not add up.
                 dueNanos = (idle ? System.nanoTime() : dueNanos) + size * 1_000_000L / BYTES_PER_MILLI;
                 TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
