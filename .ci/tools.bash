@@ -40,7 +40,7 @@ install_conda() {
 
 install_test_tools() {
     install_debian openssl=openssl etcd=etcd-server etcdctl=etcd-client \
-        ip=iproute2 strace=strace etcd3=python3-etcd3 etcd3gw=python3-etcd3gw age=age zstd=zstd
+        ip=iproute2 strace=strace etcd3=python3-etcd3 etcd3gw=python3-etcd3gw age=age zstd=zstd chromium=chromium
     install_conda minio minio-server 2025.01.20.14.49.07
     install_conda rclone rclone 1.73.3
     mvn -version || { echo "Cannot run Maven. Install JDK 25 and Maven 3.10."; exit 1; }

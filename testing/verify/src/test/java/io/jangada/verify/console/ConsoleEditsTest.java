@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes keys in a real browser, beside another client. */
-@Tag("release")
 final class ConsoleEditsTest extends SingleServerPage {
     /** Fails the next write as a broken connection does. The function {@code deliver} sends it later. */
     private static final String HOLD_WRITE = """
@@ -19,6 +18,7 @@ final class ConsoleEditsTest extends SingleServerPage {
             }""";
 
     @Test
+    @Tag("release")
     void anOlderVersionIsLabeledAndCannotBeChanged() throws IOException {
         BrowserTab tab = openConsole();
         put("key", "old", 0);
@@ -40,6 +40,7 @@ final class ConsoleEditsTest extends SingleServerPage {
     }
 
     @Test
+    @Tag("process")
     void aSecondEnterOverwritesNoConflict() throws IOException {
         BrowserTab tab = openConsole();
         put("key", "first", 0);
@@ -63,6 +64,7 @@ final class ConsoleEditsTest extends SingleServerPage {
     }
 
     @Test
+    @Tag("release")
     void theBrowserAsksBeforeAReloadDiscardsADraft() throws IOException {
         BrowserTab tab = openConsole();
         put("key", "first", 0);
@@ -78,6 +80,7 @@ final class ConsoleEditsTest extends SingleServerPage {
     }
 
     @Test
+    @Tag("release")
     void anEndedLeaseIsNotPromised() throws IOException {
         BrowserTab tab = openConsole();
         grant(1);
@@ -94,6 +97,7 @@ final class ConsoleEditsTest extends SingleServerPage {
     }
 
     @Test
+    @Tag("release")
     void anUnknownOutcomeIsResolvedAfterTheDialogHasClosed() throws IOException {
         BrowserTab tab = openConsole();
         put("key", "first", 0);
