@@ -45,7 +45,7 @@ class ArchiveDefaultsTest {
         }
 
         terminal.succeeds("backup", "verify", url);
-        assertThat(terminal.out.toString()).contains("restored is revision 2 ").containsPattern("revision \\d{16} ");
+        assertThat(terminal.out.toString()).contains("restored is revision 2 ").containsPattern("revision \\d{13,14} ");
         assertThat(terminal.run("backup", "history", url, "key")).isOne();
         String choice = terminal.err.toString().replaceAll("(?s).*--timeline with one of: (\\S+).*", "$1");
         terminal.succeeds("backup", "history", url, "key", "--timeline=" + choice);

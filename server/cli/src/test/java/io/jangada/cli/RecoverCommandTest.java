@@ -68,6 +68,6 @@ class RecoverCommandTest {
         }
         terminal.succeeds("backup", "verify", url, "--all");
         terminal.succeeds("backup", "list", url);
-        assertThat(terminal.out.toString()).containsPattern(" to \\d{16} ").doesNotContain("GAP");
+        assertThat(terminal.out.toString()).containsPattern(" to \\d{13,14} ").doesNotContain("GAP");
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.EpochNumbering;
 import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.DamagedStoreException;
@@ -15,6 +16,7 @@ import io.jangada.kv.index.Moment;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.EpochRevisions;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
@@ -66,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  *       retry.
  * </ul>
  */
-public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
+public final class KeyValueStore implements StateMachine<KvResponse>, EpochNumbering, AutoCloseable {
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;
@@ -182,6 +184,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     @Override
     public KvResponse apply(long index, long term, byte[] command) {
         return writer.apply(index, term, command);
+    }
+
+    @Override
+    public long numberOfEpoch(long start) {
+        return EpochRevisions.after(revision(), start);
     }
 
     /** Applies {@link RecoveryRequest.StartEpoch}. */
@@ -519,6 +526,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public void close() {
+        generations.current().engine().endWaiting();
         writer.close();
     }
 

@@ -10,6 +10,7 @@ final class RestoreCommands {
     private static final int PREPARE = 1;
     private static final int START_EPOCH = 2;
     private static final int END_WAIT = 3;
+    private static final int SET_LONGEST_LEASE = 4;
 
     private RestoreCommands() {}
 
@@ -21,6 +22,9 @@ final class RestoreCommands {
         } else if (request instanceof RecoveryRequest.StartEpoch epoch) {
             out.octet(START_EPOCH);
             out.number(epoch.start());
+        } else if (request instanceof RecoveryRequest.SetLongestLease longest) {
+            out.octet(SET_LONGEST_LEASE);
+            out.number(longest.leaseSeconds());
         } else {
             out.octet(END_WAIT);
             out.number(((RecoveryRequest.EndWait) request).epochIndex());
@@ -33,6 +37,7 @@ final class RestoreCommands {
             case PREPARE -> new RecoveryRequest.Prepare(in.number(), in.bytes().toString());
             case START_EPOCH -> new RecoveryRequest.StartEpoch(in.number());
             case END_WAIT -> new RecoveryRequest.EndWait(in.number());
+            case SET_LONGEST_LEASE -> new RecoveryRequest.SetLongestLease(in.number());
             default -> throw in.wrong("unknown type " + type + " of a request for restores");
         };
     }

@@ -89,8 +89,7 @@ final class StoreWriter {
     /** Continues with the state in the current engine. */
     private void stateReplaced() {
         try (View view = generations.acquire()) {
-            leases.reset(LeaseTable.all(view.records()));
-            leases.awaitHolders(tables.restore());
+            leases.reset(LeaseTable.all(view.records()), tables.restore());
         }
         generations.current().compaction().removeBefore(compactRevision());
         limitCache();
@@ -171,7 +170,8 @@ final class StoreWriter {
             throw new EngineException("the keys and versions need more than "
                     + (heapBytes() >> 20) + " MiB of memory, which is too much for a heap of "
                     + (generations.memory().heapBytes() >> 20)
-                    + " MiB. Raise JANGADA_MEMORY to that of the members that have accepted them");
+                    + " MiB. Give this member the memory of the others, and at least "
+                    + IndexMemory.settingFor(heapBytes()));
         }
     }
 
@@ -228,7 +228,7 @@ final class StoreWriter {
         IndexRoom room = new IndexRoom(generations.memory(), heapBytes(), () -> {
             LOG.info("the snapshot does not fit next to the current index; reads fail until it is restored");
             old.views().releaseIndex();
-            leases.reset(List.of());
+            leases.reset(List.of(), tables.restore());
         });
         Generation fresh = generations.open(replacement.of(old.engine(), room), room);
         tables.reset(fresh.engine());

@@ -17,6 +17,7 @@ import io.jangada.kv.watch.Watch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,42 @@ class EpochTest {
         assertThat(store.revision()).isEqualTo(START).isEqualTo(store.compactRevision());
         startEpoch(START - 1);
         assertThat(store.revision()).isEqualTo(START + 1_000_000_000);
+    }
+
+    @Test
+    void revisionsKeepFourteenDigitsUntil2057() {
+        long inYear2057 = Instant.parse("2057-01-01T00:00:00Z").toEpochMilli() * 1_000;
+        startEpoch(store.numberOfEpoch(inYear2057 - 1_000_000));
+        long secondBefore = store.revision();
+        startEpoch(store.numberOfEpoch(inYear2057));
+        assertThat(store.revision()).isEqualTo(secondBefore + 100_000).isLessThan(100_000_000_000_000L);
+    }
+
+    @Test
+    void aStoreWithSixteenDigitsKeepsCountingInMicroseconds() {
+        startEpoch(START);
+        startEpoch(store.numberOfEpoch(START + 5_000));
+        assertThat(store.revision()).isEqualTo(START + 5_000);
+    }
+
+    /** Release 0.8.0 has never lowered the record. */
+    @Test
+    void theRecordOfALongLeaseThatHasEndedCausesOnlyTheWaitOfShortOnes() {
+        apply(new RecoveryRequest.Prepare(86_400, ""));
+        startEpoch(START);
+        assertThat(store.leases().remainingWaitSeconds()).isEqualTo(301);
+    }
+
+    @Test
+    void anEarlierLeaseCountsForNoFurtherRestoreAfterTheWait() {
+        apply(new LeaseGrantRequest(7, 86_400));
+        apply(new RecoveryRequest.Prepare(86_400, ""));
+        startEpoch(START);
+        assertThat(store.leases().remainingWaitSeconds()).isEqualTo(86_400);
+        apply(new RecoveryRequest.EndWait(store.restoreState().epochIndex()));
+        apply(new RecoveryRequest.SetLongestLease(store.leases().longestHeldSeconds()));
+        startEpoch(START + 1);
+        assertThat(apply(new LeaseGrantRequest(8, 2))).isInstanceOf(KvResponse.LeaseGrant.class);
     }
 
     @Test

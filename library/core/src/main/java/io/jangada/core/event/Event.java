@@ -334,8 +334,12 @@ public sealed interface Event {
         }
     }
 
-    /** Requests the entries that start an epoch at this index and term. Only a leader that awaits one appends them. */
-    record AppendEpoch(long start) implements Event {
+    /**
+     * Requests the entries that start an epoch at this index and term. Only a leader that awaits one appends them.
+     *
+     * @param number the value to which the state machine raises its counters
+     */
+    record AppendEpoch(long start, long number) implements Event {
         @Override
         public void accept(EventHandler handler) {
             handler.onAppendEpoch(this);

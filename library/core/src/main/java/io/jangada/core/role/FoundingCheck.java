@@ -11,6 +11,7 @@ import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,9 +30,11 @@ import java.util.TreeMap;
  * </ul>
  *
  * A node that has only an initial state also waits and can be rejected, because an erased member loads that state
- * again. The check ends with the first entry, and is off without an incarnation. It is also off if damage has emptied
- * the log: such a node votes as if it still had its entries (decisions.md), and a peer that lags behind its addition
- * would reject it.
+ * again. A folder that an operator has restored for a new epoch needs only a majority (decisions.md).
+ *
+ * <p>The check ends with the first entry, and is off without an incarnation. It is also off if damage has emptied the
+ * log: such a node votes as if it still had its entries (decisions.md), and a peer that lags behind its addition would
+ * reject it.
  */
 final class FoundingCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -189,8 +192,21 @@ final class FoundingCheck {
     private void record(NodeId peer, Answer answer) {
         if (isAsked(peer)) {
             answers.put(peer, answer);
-            allWereEmpty = obstacles().isEmpty();
+            allWereEmpty = obstacles().isEmpty() || isRestoredMajority();
         }
+    }
+
+    /**
+     * Returns whether a majority has only a state that an operator has restored. A node that loads its initial state
+     * automatically has an identity for its group from the start.
+     */
+    private boolean isRestoredMajority() {
+        return context.log.lastIndex() > 0
+                && context.membership().identity() == 0
+                && context.termAwaitsEpoch()
+                && Quorum.isMajority(
+                        context.membership(),
+                        node -> node.equals(context.self()) || latestAnswerOf(node) == FoundingRule.Answer.EMPTY);
     }
 
     /** See {@link io.jangada.core.protocol.Raft#setAbsent}. */

@@ -338,7 +338,7 @@ final class Leader extends ActiveRole {
     @Override
     public void onAppendEpoch(Event.AppendEpoch event) {
         if (awaitsEpoch && !changes.isOpen()) {
-            proposals.append(Entry.epochNotice(context.log.lastIndex() + 1, context.term(), event.start()));
+            proposals.append(Entry.epochNotice(context.log.lastIndex() + 1, context.term(), event.number()));
             proposals.append(Entry.epochJump(context.log.lastIndex() + 1, context.term(), event.start()));
             replicator.sendToAll(context.now(), context.out());
         }

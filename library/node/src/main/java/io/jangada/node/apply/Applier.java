@@ -132,6 +132,11 @@ public final class Applier<R> extends SignalledWorker {
         return machine.isWitness();
     }
 
+    /** Returns the number that the state machine gets for the epoch with this start. Thread-safe. */
+    public long numberOfEpoch(long start) {
+        return machine.numberOfEpoch(start);
+    }
+
     /** Returns the entry for which this worker waits, or null. Thread-safe. */
     public @Nullable UnreadableEntryException unreadable() {
         return cursor.unreadable();

@@ -9,6 +9,7 @@ import io.jangada.api.Witness;
 import io.jangada.api.error.CommandRejectedException;
 import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.EpochNumbering;
 import io.jangada.api.internal.SessionListener;
 import io.jangada.core.membership.GroupRelation;
 import io.jangada.core.model.Entry;
@@ -76,6 +77,10 @@ final class MachineCalls<R> {
     /** Returns whether there is no state. Thread-safe. */
     boolean isWitness() {
         return stateMachine instanceof Witness;
+    }
+
+    long numberOfEpoch(long start) {
+        return stateMachine instanceof EpochNumbering own ? own.numberOfEpoch(start) : start;
     }
 
     /** Returns the time of the earliest timer after the latest batch. Thread-safe. */

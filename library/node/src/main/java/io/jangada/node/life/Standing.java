@@ -221,7 +221,8 @@ public final class Standing {
         });
         return missing.length() == 0 || !raft.rejectedBy().isNone()
                 ? null
-                : "a leader, or for all first members to report no data (" + missing + "). Start all of them";
+                : "a leader, or for all first members to report no data (" + missing
+                        + "). Start all of them. If the group is new or restored, you can begin again without one";
     }
 
     /** Returns the time at which a node on a host logs that first members are missing, or {@code otherwise}. */

@@ -40,7 +40,7 @@ public final class EpochStart implements Duty {
             boolean inDoubt =
                     time.uncertaintyMillis() > 0 && turn.members().voters().size() % 2 == 1;
             long start = millis < 0 || inDoubt ? 0 : Epochs.start(status.lastIndex(), term, millis);
-            turn.step(start == 0 ? null : new Event.AppendEpoch(start));
+            turn.step(start == 0 ? null : new Event.AppendEpoch(start, applier.numberOfEpoch(start)));
         }
         long pauseNanos = LEAST_PAUSE_NANOS + (nowNanos - ledSinceNanos) / 4;
         return nowNanos + Math.min(pauseNanos, turn.timing().heartbeatIntervalNanos());

@@ -2,6 +2,7 @@ package io.jangada.backup.write;
 
 import io.jangada.api.ForwardingStateMachine;
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.EpochNumbering;
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.core.membership.Epochs;
@@ -22,7 +23,7 @@ import java.util.List;
 /**
  * The state machine of a member with an archive: its store, whose changes it also records. It does not close the store.
  */
-public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements AutoCloseable {
+public final class RecordingStore extends ForwardingStateMachine<KvResponse> implements EpochNumbering, AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
     final Disk disk;
@@ -50,6 +51,11 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
             buffer.append(ArchivedChange.of(index, response.revision(), 0, Bytes.wrap(kept)), term);
         }
         return response;
+    }
+
+    @Override
+    public long numberOfEpoch(long start) {
+        return store.numberOfEpoch(start);
     }
 
     /** Records the epoch as a command, so that a replay raises the revision too. */
@@ -92,7 +98,7 @@ public final class RecordingStore extends ForwardingStateMachine<KvResponse> imp
     /** The snapshot at the start of an epoch has no further changes if this store has raised its revision to it. */
     private void continueAt(long index, long term) {
         if (Epochs.mayStartAt(index, term)
-                && store.restoreState().epochRevision() == index
+                && store.restoreState().epochRevision() == store.numberOfEpoch(index)
                 && store.lastApplied() < index) {
             buffer.endBatch(index);
         } else {

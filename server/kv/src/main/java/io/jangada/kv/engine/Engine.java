@@ -77,6 +77,9 @@ public interface Engine extends AutoCloseable {
     /** Cancels a {@link #tryReclaim} that runs on another thread. That call and all later ones return false. */
     default void endReclaiming() {}
 
+    /** Makes writes fail that wait for disk space, also later ones and those of replacements. Thread-safe. */
+    default void endWaiting() {}
+
     /** Returns how many bytes can still be written; {@link Long#MAX_VALUE} without a limit. */
     default long usableBytes() {
         return Long.MAX_VALUE;

@@ -75,6 +75,8 @@ final class RocksCapture implements Engine.Capture {
             db.disableFileDeletions();
             try {
                 RocksDB.LiveFiles live = db.getLiveFiles(false);
+                // When RocksDB recovers from a full disk, it flushes the later batches too.
+                requireNoError();
                 for (String name : live.files) {
                     files.add(StateFile.at(capture(name.substring(1), live.manifestFileSize, gathered))
                             .withoutDigest());
@@ -104,10 +106,14 @@ final class RocksCapture implements Engine.Capture {
 
     private void awaitFlush() throws RocksDBException, IOException {
         while (db.getLongProperty("rocksdb.num-immutable-mem-table") > 0) {
-            if (db.getLongProperty(ERRORS) > earlierErrors) {
-                throw new IOException("a write to its files has failed");
-            }
+            requireNoError();
             LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private void requireNoError() throws RocksDBException, IOException {
+        if (db.getLongProperty(ERRORS) > earlierErrors) {
+            throw new IOException("a write to its files has failed");
         }
     }
 

@@ -26,6 +26,7 @@ final class RocksDatabase implements AutoCloseable {
 
     private final StoreFolder home;
     private final Path folder;
+    private final DiskWait space;
     private final RocksTuning tuning;
     private final RocksDB db;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -38,14 +39,15 @@ final class RocksDatabase implements AutoCloseable {
     /** The files of the last capture, which were all verified since the database was opened. */
     volatile Set<String> verifiedFiles = Set.of();
 
-    private RocksDatabase(StoreFolder home, Path folder, RocksTuning tuning, RocksDB db) {
+    private RocksDatabase(StoreFolder home, Path folder, DiskWait space, RocksTuning tuning, RocksDB db) {
+        this.space = space;
         this.home = home;
         this.folder = folder;
         this.tuning = tuning;
         this.db = db;
     }
 
-    static RocksDatabase open(StoreFolder home, Path folder) throws IOException {
+    static RocksDatabase open(StoreFolder home, Path folder, DiskWait space) throws IOException {
         PrivateFiles.createFolders(folder);
         RocksTuning tuning = new RocksTuning();
         try {
@@ -57,7 +59,7 @@ final class RocksDatabase implements AutoCloseable {
                 throw e;
             }
             home.restrictFiles(folder);
-            return new RocksDatabase(home, folder, tuning, db);
+            return new RocksDatabase(home, folder, space, tuning, db);
         } catch (RocksDBException e) {
             tuning.close();
             throw isDamage(e)
@@ -142,7 +144,7 @@ final class RocksDatabase implements AutoCloseable {
             byte[] value = db.get(key);
             if (value != null) {
                 makeRoom(key, value);
-                db.put(unlogged, key, value);
+                space.repeat(() -> db.put(unlogged, key, value));
             }
         } catch (RocksDBException e) {
             throw failed("write to", e);
@@ -161,7 +163,7 @@ final class RocksDatabase implements AutoCloseable {
                     changes.put(batch.keyAt(i), value);
                 }
             }
-            db.write(unlogged, changes);
+            space.repeat(() -> db.write(unlogged, changes));
         } catch (RocksDBException e) {
             throw failed("write to", e);
         }
@@ -199,7 +201,7 @@ final class RocksDatabase implements AutoCloseable {
     void flush() {
         afterFlush.join();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(options);
+            space.repeat(() -> db.flush(options));
         } catch (RocksDBException e) {
             throw failed("flush", e);
         }

@@ -16,6 +16,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class RocksEngine implements Engine {
     private final StoreFolder home;
+    private final DiskWait space;
     private final long number;
     private final Path folder;
     private final RocksReclaim reclaim;
@@ -23,11 +24,12 @@ public final class RocksEngine implements Engine {
     private boolean replaced;
     private boolean closed;
 
-    private RocksEngine(StoreFolder home, long number, Path folder) throws IOException {
+    private RocksEngine(StoreFolder home, DiskWait space, long number, Path folder) throws IOException {
+        this.space = space;
         this.home = home;
         this.number = number;
         this.folder = folder;
-        this.database = RocksDatabase.open(home, folder);
+        this.database = RocksDatabase.open(home, folder, space);
         this.reclaim = new RocksReclaim(database, folder);
     }
 
@@ -64,7 +66,7 @@ public final class RocksEngine implements Engine {
             throw new DamagedStoreException(RocksDatabase.damaged(home.database(newest), damage), null);
         }
         NativeCode.load("RocksDB", RocksEngine::loadLibrary, folder);
-        RocksEngine engine = new RocksEngine(home, newest, home.database(newest));
+        RocksEngine engine = new RocksEngine(home, new DiskWait(folder), newest, home.database(newest));
         try {
             home.removeAllBut(engine.number);
             return engine;
@@ -138,6 +140,11 @@ public final class RocksEngine implements Engine {
     }
 
     @Override
+    public void endWaiting() {
+        space.end();
+    }
+
+    @Override
     public long usableBytes() {
         return reclaim.usableBytes();
     }
@@ -166,13 +173,13 @@ public final class RocksEngine implements Engine {
     }
 
     private Engine finish(Path unfinished, Filling filling) throws IOException {
-        try (RocksEngine fresh = new RocksEngine(home, number + 1, unfinished)) {
+        try (RocksEngine fresh = new RocksEngine(home, space, number + 1, unfinished)) {
             filling.into(fresh);
             fresh.flush();
         }
         home.adopt(unfinished, number + 1);
         replaced = true;
-        return new RocksEngine(home, number + 1, home.database(number + 1));
+        return new RocksEngine(home, space, number + 1, home.database(number + 1));
     }
 
     /** Links tables instead of copying them where the file system allows it: RocksDB never modifies a table. */

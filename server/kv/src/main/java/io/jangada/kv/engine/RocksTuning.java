@@ -94,7 +94,7 @@ final class RocksTuning implements AutoCloseable {
                 .setCompressionOptions(compression)
                 .setMaxOpenFiles(openTables())
                 .setMaxBackgroundJobs(2)
-                // A failed write must stop the node, so RocksDB may not retry it.
+                // A failed write must stop the node, so RocksDB may not retry it. This excludes a full disk.
                 .setMaxBgErrorResumeCount(0)
                 .setParanoidChecks(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

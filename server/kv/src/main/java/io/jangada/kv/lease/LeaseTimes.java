@@ -42,6 +42,7 @@ public final class LeaseTimes {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final LeaseClock clock;
+    private final HeldLeases held = new HeldLeases();
     private final Map<Long, Countdown> countdowns = new ConcurrentHashMap<>();
     /** Each lease is in the queue once. A renewal does not move it: it is moved when its old time comes. */
     private final TreeSet<Countdown> queue =
@@ -52,7 +53,6 @@ public final class LeaseTimes {
     private long overdueUntil;
 
     private long queueChanges;
-    private long longestHeldSeconds;
 
     /** The epoch whose wait for the holders of lost leases runs, or 0. */
     private long waitingEpoch;
@@ -97,12 +97,19 @@ public final class LeaseTimes {
 
     /** Starts or ends the wait for the holders of lost leases. Like a lease, it has its whole time after a restart. */
     public synchronized void awaitHolders(RestoreState state) {
-        if (state.waitSeconds() == 0) {
+        if (state.waitSeconds() == 0 && waitingEpoch != 0) {
             waitingEpoch = 0;
-        } else if (waitingEpoch != state.epochIndex()) {
+            held.waitEnded();
+        } else if (state.waitSeconds() != 0 && waitingEpoch != state.epochIndex()) {
             waitingEpoch = state.epochIndex();
-            waitEnd = endOf(state.waitSeconds(), clock.nanos());
+            countHeld(state);
+            // A backup can record a long lease that has ended.
+            waitEnd = endOf(Math.min(state.waitSeconds(), longestHeldSeconds()), clock.nanos());
         }
+    }
+
+    private void countHeld(RestoreState state) {
+        held.continueFrom(state, countdowns.values().stream().map(each -> each.lease), clock.nanos());
     }
 
     /** Returns the rest of that wait in seconds, rounded up; −1 if there is no wait. */
@@ -110,16 +117,18 @@ public final class LeaseTimes {
         return waitingEpoch == 0 ? -1 : -Math.floorDiv(Math.min(0, clock.nanos() - waitEnd), NANOS_PER_SECOND);
     }
 
-    /** Returns the longest time to live of the short or renewed leases that this node has seen since its start. */
+    /** Returns the longest time to live of the {@linkplain HeldLeases leases that can hold a lock}. */
     public synchronized long longestHeldSeconds() {
-        return longestHeldSeconds;
+        return held.longestSeconds(clock.nanos());
     }
 
     /** Replaces all leases; each gets its whole time. */
-    public synchronized void reset(Collection<Lease> leases) {
+    public synchronized void reset(Collection<Lease> leases, RestoreState state) {
         countdowns.clear();
         queue.clear();
         leases.forEach(this::changed);
+        awaitHolders(state);
+        countHeld(state);
     }
 
     /** Starts the time of a lease that was granted or renewed, or ends the time of a revoked one (entry 0). */
@@ -128,14 +137,13 @@ public final class LeaseTimes {
             Countdown ended = countdowns.remove(lease.id());
             if (ended != null) {
                 queue.remove(ended);
+                held.ended(ended.lease);
             }
             return;
         }
         long now = clock.nanos();
         Countdown known = countdowns.get(lease.id());
-        if (known != null || lease.isShort()) {
-            longestHeldSeconds = Math.max(longestHeldSeconds, lease.ttlSeconds());
-        }
+        held.used(lease, known != null, now);
         if (known == null) {
             Countdown fresh = new Countdown(lease, now);
             countdowns.put(lease.id(), fresh);

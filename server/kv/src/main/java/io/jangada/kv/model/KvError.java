@@ -13,7 +13,8 @@ public enum KvError {
     LEASE_EXISTS("etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE("etcdserver: too large lease TTL"),
     LEASES_WAIT("etcdserver: the cluster was restored or recovered, and grants no leases until the earlier ones have"
-            + " expired. 'jangada status' shows the remaining time"),
+            + " expired. 'jangada status' shows the remaining time. If their holders have all stopped, run"
+            + " 'jangada lease end-wait'"),
     COMPACTED("etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION("etcdserver: mvcc: required revision is a future revision"),
     USER_EMPTY("etcdserver: user name is empty"),

@@ -11,7 +11,7 @@ public record Lease(long id, long ttlSeconds, long renewedAt, long owner) {
     public static final long NO_OWNER = 0;
 
     /** Locks have short or renewed leases. A longer lease that is never renewed only limits the life of its keys. */
-    private static final long SHORT_SECONDS = 300;
+    public static final long SHORT_SECONDS = 300;
 
     /** Creates a lease without an owner. */
     public Lease(long id, long ttlSeconds, long renewedAt) {

@@ -11,6 +11,9 @@ public sealed interface RecoveryRequest extends KvRequest {
      */
     record StartEpoch(long start) implements RecoveryRequest {}
 
+    /** Replaces {@link RestoreState#leaseSeconds}. Release 0.8.0 cannot read this request. */
+    record SetLongestLease(long leaseSeconds) implements RecoveryRequest {}
+
     /** Ends the wait of the epoch with this {@link RestoreState#epochIndex}. It has no effect on a later one. */
     record EndWait(long epochIndex) implements RecoveryRequest {}
 }

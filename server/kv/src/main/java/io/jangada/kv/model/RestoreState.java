@@ -12,9 +12,8 @@ package io.jangada.kv.model;
 public record RestoreState(long leaseSeconds, String members, long epochIndex, long epochRevision, long waitSeconds) {
     public static final RestoreState NONE = new RestoreState(0, "", 0, 0, 0);
 
-    /** Returns whether the state has its record, so that no member runs a release that cannot read it. */
-    public boolean isStored() {
-        return leaseSeconds > 0 || epochIndex > 0 || !members.isEmpty();
+    public RestoreState after(RecoveryRequest.SetLongestLease longest) {
+        return new RestoreState(longest.leaseSeconds(), members, epochIndex, epochRevision, waitSeconds);
     }
 
     public RestoreState after(RecoveryRequest.Prepare facts) {

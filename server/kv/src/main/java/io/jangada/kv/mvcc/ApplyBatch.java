@@ -53,6 +53,7 @@ public final class ApplyBatch implements AutoCloseable {
     private final Draft draft;
     private final Overlay overlay;
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
+    private final List<Lease> leaseChanges = new ArrayList<>();
     private final LongFunction<@Nullable Lease> knownLeases;
     private Meta meta;
     private AuthState auth;
@@ -86,9 +87,9 @@ public final class ApplyBatch implements AutoCloseable {
         return meta;
     }
 
-    /** Returns the last state of each lease that was changed. A revoked one has no entry (index 0). */
+    /** Returns each state that a lease has got, in order. A revoked one has no entry (index 0). */
     public Collection<Lease> leases() {
-        return leases.values();
+        return leaseChanges;
     }
 
     /** Returns whether a member has reported that renewals wait ({@link LeaseRenewRequest#WAITING}). */
@@ -224,7 +225,7 @@ public final class ApplyBatch implements AutoCloseable {
     private KvResponse grant(LeaseGrantRequest request, long index, long owner) {
         KvException.throwIf(restore.waitSeconds() == 0 ? null : KvError.LEASES_WAIT);
         Lease lease = LeaseTable.grant(overlay, request, lease(request.id()) != null, index, owner);
-        leases.put(lease.id(), lease);
+        setLease(lease);
         return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
     }
 
@@ -244,22 +245,31 @@ public final class ApplyBatch implements AutoCloseable {
                 && liveLease(put.lease()) == null;
     }
 
+    private void setLease(Lease lease) {
+        leases.put(lease.id(), lease);
+        leaseChanges.add(lease);
+    }
+
     private void setAuth(AuthState after) {
         AuthTable.write(overlay, auth, after);
         auth = after;
     }
 
     private RestoreState restoreAfter(RecoveryRequest request, long index) {
-        if (request instanceof RecoveryRequest.StartEpoch epoch) {
-            long revision = epoch.start() >= meta.revision() ? epoch.start() : meta.revision() + BLIND_STEP;
-            meta = meta.revised(revision, revision);
-            setAuth(AuthChanges.startEpoch(auth, revision));
-            long seconds = Math.max(restore.leaseSeconds(), longestLeaseOfLocks());
-            return new RestoreState(seconds, restore.members(), index, revision, seconds);
-        }
-        return request instanceof RecoveryRequest.Prepare facts
-                ? restore.after(facts)
-                : restore.after((RecoveryRequest.EndWait) request);
+        return switch (request) {
+            case RecoveryRequest.StartEpoch epoch -> startEpoch(epoch.start(), index);
+            case RecoveryRequest.Prepare facts -> restore.after(facts);
+            case RecoveryRequest.SetLongestLease longest -> restore.after(longest);
+            case RecoveryRequest.EndWait end -> restore.after(end);
+        };
+    }
+
+    private RestoreState startEpoch(long start, long index) {
+        long revision = start >= meta.revision() ? start : meta.revision() + BLIND_STEP;
+        meta = meta.revised(revision, revision);
+        setAuth(AuthChanges.startEpoch(auth, revision));
+        long seconds = Math.max(restore.leaseSeconds(), longestLeaseOfLocks());
+        return new RestoreState(seconds, restore.members(), index, revision, seconds);
     }
 
     /** A file of etcd or of release 0.7.0 has no {@link RestoreState}, so only its leases show how long locks last. */
@@ -278,7 +288,7 @@ public final class ApplyBatch implements AutoCloseable {
         for (Long id : request.ids()) {
             Lease lease = liveLease(id);
             if (lease != null) {
-                leases.put(id, new Lease(id, lease.ttlSeconds(), index, lease.owner()));
+                setLease(new Lease(id, lease.ttlSeconds(), index, lease.owner()));
             }
             ttl.add(lease == null ? 0 : lease.ttlSeconds());
         }
@@ -293,7 +303,7 @@ public final class ApplyBatch implements AutoCloseable {
         if (request.renewedAt() != LeaseRevokeRequest.ANY && request.renewedAt() != lease.renewedAt()) {
             return new KvResponse.LeaseRevoke(meta.revision(), false);
         }
-        leases.put(request.id(), new Lease(request.id(), 0, 0));
+        setLease(new Lease(request.id(), 0, 0));
         return change(changes -> {
             changes.deleteKeysOf(request.id());
             return new KvResponse.LeaseRevoke(changes.revision(), true);

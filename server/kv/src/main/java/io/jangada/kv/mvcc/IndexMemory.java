@@ -24,9 +24,14 @@ public record IndexMemory(long heapBytes) {
         return new IndexMemory(Runtime.getRuntime().maxMemory());
     }
 
+    /** Returns the heap above that of an empty server, which the index and the clients share. */
+    public long sharedBytes() {
+        return Math.max(0, heapBytes - BASE_BYTES);
+    }
+
     /** Returns the size from which on a server rejects additions. The rest is for clients and the log. */
     public long limitBytes() {
-        return Math.max(0, heapBytes - BASE_BYTES) / 20 * 9;
+        return sharedBytes() / 20 * 9;
     }
 
     /** Returns the size above which a store refuses to work. It has room for the additions that were in progress. */

@@ -44,7 +44,7 @@ class RocksCaptureTest {
     void aCaptureWaitsForTheEndOfAWriteStop(@TempDir Path folder) throws Exception {
         RocksEngine.preload();
         StoreFolder home = StoreFolder.open(folder);
-        try (RocksDatabase database = RocksDatabase.open(home, home.database(1))) {
+        try (RocksDatabase database = RocksDatabase.open(home, home.database(1), new DiskWait(home.database(1)))) {
             database.db().pauseBackgroundWork();
             CompletableFuture<Void> captured;
             try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.kv.model.RestoreState;
 import io.jangada.seeds.Seeds;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +111,7 @@ class LeaseTimesTest {
         times.changed(new Lease(1, 5, 10));
         times.changed(new Lease(2, 5, 11));
         pass(4 * SECOND);
-        times.reset(List.of(new Lease(2, 5, 11), new Lease(3, 1, 12)));
+        times.reset(List.of(new Lease(2, 5, 11), new Lease(3, 1, 12)), RestoreState.NONE);
         assertThat(times.ids()).containsExactly(2L, 3L);
         pass(5 * SECOND - 1);
         assertThat(expired()).containsExactly(new LeaseRevokeRequest(3, 12));
@@ -161,7 +162,7 @@ class LeaseTimesTest {
         for (int seed = 0; seed < Seeds.count(200); seed++) {
             Random random = new Random(seed);
             Map<Long, Long> ends = new HashMap<>();
-            times.reset(List.of());
+            times.reset(List.of(), RestoreState.NONE);
             for (long index = 1; index < 300; index++) {
                 long id = random.nextInt(10);
                 if (random.nextInt(8) == 0) {
@@ -182,5 +183,20 @@ class LeaseTimesTest {
                     .as("seed %d", seed)
                     .containsExactlyInAnyOrderElementsOf(ends.keySet());
         }
+    }
+
+    @Test
+    void aShortLeaseCountsForADayAndALongOneUntilItsEnd() {
+        times.changed(new Lease(1, 200, 10));
+        times.changed(new Lease(2, 900, 11));
+        times.changed(new Lease(2, 900, 12));
+        times.changed(new Lease(1, 0, 0));
+        assertThat(times.longestHeldSeconds()).isEqualTo(900);
+        times.changed(new Lease(2, 0, 0));
+        pass(86_000 * SECOND);
+        times.changed(new Lease(3, 10, 13));
+        assertThat(times.longestHeldSeconds()).isEqualTo(200);
+        pass(401 * SECOND);
+        assertThat(times.longestHeldSeconds()).isEqualTo(10);
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.server.cluster;
 
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.kv.model.RecoveryRequest;
 import io.jangada.kv.model.RestoreState;
 import io.jangada.server.cluster.Writes.Kind;
@@ -17,6 +18,7 @@ public final class RestoreUpkeep {
     private final LocalMember member;
     private final ScheduledExecutorService timer;
     private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Boolean> survey = CompletableFuture.completedFuture(false);
 
     public RestoreUpkeep(LocalMember member, ScheduledExecutorService timer) {
         this.member = member;
@@ -35,7 +37,18 @@ public final class RestoreUpkeep {
             pending = propose(new RecoveryRequest.EndWait(state.epochIndex()));
         } else if (leaseSeconds > state.leaseSeconds() || !members.equals(state.members())) {
             pending = propose(new RecoveryRequest.Prepare(leaseSeconds, members));
+        } else if (leaseSeconds < state.leaseSeconds() && state.waitSeconds() == 0 && allAreUpgraded()) {
+            pending = propose(new RecoveryRequest.SetLongestLease(leaseSeconds));
         }
+    }
+
+    /** Returns the result of the latest survey, and starts another one after a negative result. */
+    private boolean allAreUpgraded() {
+        boolean upgraded = survey.getNow(false);
+        if (!upgraded && survey.isDone() && member.node() instanceof ReleaseGate gate) {
+            survey = gate.allMembersUpgraded().exceptionally(_ -> false);
+        }
+        return upgraded;
     }
 
     /** Returns the voters that have started. A cluster that has always had one member needs no list. */

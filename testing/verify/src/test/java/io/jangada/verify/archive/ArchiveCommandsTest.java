@@ -241,7 +241,7 @@ final class ArchiveCommandsTest {
             awaitArchived(old);
         }
 
-        assertThat(succeed("backup", "list", url())).contains(" to 6 ").containsPattern(" to \\d{16} ");
+        assertThat(succeed("backup", "list", url())).contains(" to 6 ").containsPattern(" to \\d{13,14} ");
         String data = "--data-dir=" + folder.resolve("third");
         assertThat(LocalCommand.run("snapshot", "restore", url(), data).output())
                 .contains("use --timeline with one of");
@@ -249,7 +249,7 @@ final class ArchiveCommandsTest {
 
         List<String> names = timelineOptions();
         assertThat(LocalCommand.run("backup", "verify", url(), "--all").output())
-                .containsPattern("(?s)Timeline .*restored is revision 6 .*Timeline .*restored is revision \\d{16} ");
+                .containsPattern("(?s)Timeline .*restored is revision 6 .*Timeline .*restored is revision \\d{13,14} ");
         pruneTheCopy(names);
     }
 

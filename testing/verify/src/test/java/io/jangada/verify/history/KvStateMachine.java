@@ -3,6 +3,7 @@ package io.jangada.verify.history;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.EpochNumbering;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import java.io.ByteArrayInputStream;
@@ -24,7 +25,7 @@ import java.util.Optional;
  * A key-value store next to the state machine of the simulator. A marker in the first byte of a command shows that it
  * is for the store. The result of each command is its index, as the simulator requires; the store's responses are kept.
  */
-final class KvStateMachine implements StateMachine<Long> {
+final class KvStateMachine implements StateMachine<Long>, EpochNumbering {
     /** The commands of the simulator begin with the number of a register, so their first byte is 0. */
     private static final byte MARKER = 1;
 
@@ -60,6 +61,11 @@ final class KvStateMachine implements StateMachine<Long> {
         }
         responses.put(index, store.apply(index, term, Arrays.copyOfRange(command, 1, command.length)));
         return index;
+    }
+
+    @Override
+    public long numberOfEpoch(long start) {
+        return store.numberOfEpoch(start);
     }
 
     @Override

@@ -259,7 +259,7 @@ final class ProceduresTest {
         }
         runForAll(move.subList(2, 3));
         machines.awaitServing();
-        assertThat(machines.run(1, move.get(3))).containsPattern("\"revision\":\\d{16}");
+        assertThat(machines.run(1, move.get(3))).containsPattern("\"revision\":\\d{13,14}\\b");
         assertThat(machines.run(1, "jangada get greeting")).contains("hello-from-etcd");
     }
 
