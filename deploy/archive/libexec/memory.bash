@@ -73,7 +73,7 @@ divide_memory() {
   initial=$(chosen_size '-Xms|InitialHeapSize=|MinHeapSize=')
   # Java does not start if the initial heap exceeds the maximum.
   heap=$((initial >= heap ? initial + 1 : heap))
-  # The budget for clients is a third of the heap, but at most the direct memory.
+  # The budget for clients is nearly a third of the heap, but at most the direct memory.
   direct=$((maximum > heap ? maximum : heap))
   direct=$((direct < 512 ? direct / 2 : direct < 768 ? 256 : direct / 3))
   heap=$((maximum > 0 ? maximum : heap))

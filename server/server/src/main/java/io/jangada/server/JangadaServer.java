@@ -283,8 +283,8 @@ public final class JangadaServer implements AutoCloseable {
                             + " are {} MiB. Set JANGADA_MEMORY={}m",
                     neededBytes >> 20,
                     budget.limitBytes() >> 20,
-                    // The budget is a third of the heap, which is half of the memory above 128 MiB.
-                    128 * (2 + ((7 * neededBytes) >> 27)));
+                    // The budget is a third of the heap above 16 MiB. The heap is half of the memory above 128 MiB.
+                    128 * (2 + ((7 * neededBytes + (32 << 20)) >> 27)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.server.net;
 
+import io.jangada.kv.mvcc.IndexMemory;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -100,11 +101,12 @@ public final class ClientBudget {
     }
 
     /**
-     * Returns a third of the heap of this JVM, or less if there is less direct memory for network buffers. The index of
-     * the store has its own share.
+     * Returns a third of the {@linkplain IndexMemory#sharedBytes shared heap} of this JVM, or less if there is less
+     * direct memory for network buffers.
      */
     public static ClientBudget ofThisMachine() {
-        return new ClientBudget(Math.min(Runtime.getRuntime().maxMemory() / 3, PlatformDependent.maxDirectMemory()));
+        return new ClientBudget(
+                Math.min(IndexMemory.ofThisProcess().sharedBytes() / 3, PlatformDependent.maxDirectMemory()));
     }
 
     /** Sets the timer, which must run each task after {@link #TICK_MILLIS}. */

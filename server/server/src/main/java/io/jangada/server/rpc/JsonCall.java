@@ -50,7 +50,10 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
     /** The memory for the conversion of a body, as a multiple of its size ({@link JsonRequests}). */
-    private static final long CONVERSION_GROWTH = 8;
+    private static final long ASCII_GROWTH = 4;
+
+    /** The same for a body with other characters or with escapes, whose strings can take two bytes a character. */
+    private static final long WIDE_GROWTH = 8;
 
     /** A larger message would block the event loop for too long while it is printed. */
     private static final int SMALL_RESPONSE_BYTES = 256 << 10;
@@ -71,6 +74,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     /** The status that follows the unprinted messages; null until the service ends the call. */
     private @Nullable Status lastStatus;
 
+    private long growth = ASCII_GROWTH;
     private boolean started;
 
     /** The length of the message that is sent in parts, and that of its previous parts. */
@@ -105,8 +109,11 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     private void append(ByteBuf part) {
         try {
+            if (part.forEachByte(b -> b >= 0 && b != '\\') >= 0) {
+                growth = WIDE_GROWTH;
+            }
             // The JSON form of a message is larger than the message.
-            long maxBytes = Math.min(2L * rules().maxMessageBytes(), charge().maxBytes() / (1 + CONVERSION_GROWTH));
+            long maxBytes = Math.min(2L * rules().maxMessageBytes(), charge().maxBytes() / (1 + growth));
             reader().requireAllowed((long) body.readableBytes() + part.readableBytes(), maxBytes);
             int capacity = body.capacity();
             charge().add(Use.REQUESTS, body.writeBytes(part).capacity() - capacity);
@@ -128,7 +135,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
         } else {
             // The limit for the body leaves no memory for its spare capacity.
             charge().add(Use.REQUESTS, body.writerIndex() - body.capacity());
-            long bytes = CONVERSION_GROWTH * body.capacity(body.writerIndex()).readableBytes();
+            long bytes = growth * body.capacity(body.writerIndex()).readableBytes();
             exchange().turns().add(() -> charge().withWork(bytes, () -> pass(this::convert)));
         }
     }

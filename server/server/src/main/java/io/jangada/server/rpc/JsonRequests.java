@@ -18,7 +18,7 @@ import java.nio.charset.CharacterCodingException;
  * method then builds the objects, so its limits apply to both protocols.
  *
  * <p>The time is linear in the size of the body. The messages are at most three times as large as the body. The
- * conversion of a string needs up to six times its size until the next value is read.
+ * conversion of a string needs up to three times its size until the next value is read, or six times beyond ASCII.
  */
 public final class JsonRequests {
 

@@ -170,11 +170,11 @@ class RequestLimitsTest {
         assertThat(post("/v3/watch", "application/json", body).status().code()).isEqualTo(200);
     }
 
-    /** The conversion needs eight times the body, so the budget suffices for about 1.6 MB. */
+    /** With an escape, the conversion needs eight times the body, so the budget suffices for about 1.6 MB. */
     @ParameterizedTest
-    @CsvSource({"1100000, 200", "1220000, 200", "1300000, 400", "1500000, 400"})
-    void aJsonRequestFitsOrIsRejectedWithoutAWait(int valueBytes, int status) {
-        String body = "{\"key\":\"YQ==\",\"value\":\"" + "AAAA".repeat(valueBytes / 3) + "\"}";
+    @CsvSource({"YQ==, 1500000, 200", "\\u0059Q==, 1220000, 200", "\\u0059Q==, 1300000, 400"})
+    void aJsonRequestFitsOrIsRejectedWithoutAWait(String key, int valueBytes, int status) {
+        String body = "{\"key\":\"" + key + "\",\"value\":\"" + "AAAA".repeat(valueBytes / 3) + "\"}";
         AggregatedHttpResponse response =
                 post("/v3/kv/put", "application/json", body.getBytes(StandardCharsets.US_ASCII));
         assertThat(response.status().code()).as(response.contentUtf8()).isEqualTo(status);
