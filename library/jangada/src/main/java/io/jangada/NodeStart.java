@@ -78,6 +78,10 @@ final class NodeStart {
                     && connection.carrier() instanceof TcpTransport tcp) {
                 // An only voter has no peer to ask. If its group has grown, the other members connect to it.
                 tcp.reportReachedBy(node::delayFounding);
+                // A restore changes the ids. A restored node must still start while members of the lost group dial it.
+                if (settings.list == null && node.status().raft().lastIndex() == 0) {
+                    tcp.reportOtherGroup(node::preventFounding);
+                }
             }
             members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =

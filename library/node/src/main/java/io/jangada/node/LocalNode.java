@@ -157,6 +157,11 @@ public final class LocalNode<R extends @Nullable Object> implements CommandIntak
         inbox.event(new Event.DelayFounding(untilNanos));
     }
 
+    /** Keeps this node from founding a group, because this peer has one. Has no effect if the log has entries. */
+    public void preventFounding(NodeId peer) {
+        inbox.event(new Event.PeerRefused(peer, true));
+    }
+
     /**
      * Returns the event loop, the journal, the applier, the background worker and the snapshot writer, in this order.
      */

@@ -95,10 +95,13 @@ final class GreetingCheck {
      * restore or a replacement, so the answer to other ids shows whether this node belongs to an existing group.
      */
     GreetingAnswer answer(RefusalReason reason, String text) {
-        boolean otherIds = reason == RefusalReason.OTHER_CLUSTER || reason == RefusalReason.WRONG_RECEIVER;
-        return otherIds && !members.announcement().identities().isEmpty()
+        return isForOtherIds(reason) && !members.announcement().identities().isEmpty()
                 ? GreetingAnswer.refusedByGroup(reason, config.incarnation(), text)
                 : GreetingAnswer.refused(reason, text);
+    }
+
+    static boolean isForOtherIds(RefusalReason reason) {
+        return reason == RefusalReason.OTHER_CLUSTER || reason == RefusalReason.WRONG_RECEIVER;
     }
 
     Refusal tooManyUnknown(Greeting greeting) {

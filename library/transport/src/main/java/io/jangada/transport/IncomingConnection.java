@@ -159,6 +159,9 @@ final class IncomingConnection extends ByteToMessageDecoder {
         }
         if (refusal == null) {
             refusal = rules.check(greeting);
+            if (refusal != null && GreetingCheck.isForOtherIds(refusal.reason())) {
+                all.firstOfOtherGroup().complete(greeting.sender());
+            }
         }
         if (refusal == null && isTooOld(greeting.sender())) {
             refusal = new GreetingCheck.Refusal(

@@ -47,6 +47,7 @@ final class IncomingConnections {
 
     private final AtomicInteger pendingGreetings = new AtomicInteger();
     private final CompletableFuture<Void> firstConnection = new CompletableFuture<>();
+    private final CompletableFuture<NodeId> firstOfOtherGroup = new CompletableFuture<>();
     private final LookupResponder lookups;
 
     IncomingConnections(TransportContext context, Peers peers) {
@@ -62,6 +63,11 @@ final class IncomingConnections {
     /** Returns a future that completes when a listener accepts its first connection, before any handshake. */
     CompletableFuture<Void> firstConnection() {
         return firstConnection;
+    }
+
+    /** Returns a future of the first authenticated node that has expected another cluster or node at this address. */
+    CompletableFuture<NodeId> firstOfOtherGroup() {
+        return firstOfOtherGroup;
     }
 
     /**

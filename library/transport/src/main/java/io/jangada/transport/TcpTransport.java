@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,6 +153,11 @@ public final class TcpTransport implements Transport {
         incoming.firstConnection()
                 .thenRun(() -> nanos.accept(
                         startNanos + Math.max(waitNanos, System.nanoTime() - startNanos + 2 * pauseNanos)));
+    }
+
+    /** Reports the first node that expects another cluster or node at this address, on a network thread. */
+    public void reportOtherGroup(Consumer<NodeId> peer) {
+        incoming.firstOfOtherGroup().thenAccept(peer);
     }
 
     @Override

@@ -15,6 +15,9 @@ import java.util.Map;
  * @param javaOptions options for the server of Jangada; may be empty
  */
 public record ServerProgram(String title, String program, String javaOptions) {
+    /** Each round starts a new cluster, also in the folders of an earlier one. */
+    private static final String NO_STARTED_FILE = "JANGADA_STARTED_FILE=";
+
     public static final String ETCD = "etcd";
 
     /** By default, etcd stops accepting writes at 2 GiB, which a fast machine reaches. */
@@ -32,12 +35,18 @@ public record ServerProgram(String title, String program, String javaOptions) {
     }
 
     List<String> command(long quotaBytes) {
-        return List.of("env", "JANGADA_JAVA_OPTS=" + javaOptions, program, QUOTA_FLAG, Long.toString(quotaBytes));
+        return List.of(
+                "env",
+                NO_STARTED_FILE,
+                "JANGADA_JAVA_OPTS=" + javaOptions,
+                program,
+                QUOTA_FLAG,
+                Long.toString(quotaBytes));
     }
 
     /** Returns the command without any setting, not even the limit for the memory. */
     List<String> withDefaults() {
-        return List.of("env", "-u", "JANGADA_MEMORY", "JANGADA_JAVA_OPTS=" + javaOptions, program);
+        return List.of("env", "-u", "JANGADA_MEMORY", NO_STARTED_FILE, "JANGADA_JAVA_OPTS=" + javaOptions, program);
     }
 
     /** Runs a command of {@code jangada} with further environment variables, and returns its output. */

@@ -7,6 +7,7 @@ import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.EnvironmentSource;
 import io.jangada.server.console.DevControl;
+import io.jangada.server.data.StartedFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -50,6 +51,8 @@ final class NodeProcess {
                 .redirectError(Redirect.appendTo(node.log().toFile()));
         // Environment variables override flags, but they are meant for other servers.
         builder.environment().keySet().removeIf(EnvironmentSource::isSetting);
+        // A cluster for development starts again after the deletion of its data.
+        builder.environment().put(StartedFile.VARIABLE, "");
         builder.environment().put(DevControl.VARIABLE, control.text());
         NodeProcess started = new NodeProcess(node, builder.start());
         Thread reader = new Thread(() -> started.readEvents(events), "jangada-dev-" + node.name());

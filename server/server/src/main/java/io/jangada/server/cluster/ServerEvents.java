@@ -12,6 +12,9 @@ public interface ServerEvents {
     /** Called when the leader changes; {@code leader} is the name of a member, or empty if there is no leader. */
     void leader(String leader, long term);
 
+    /** Called once, when this server first runs in a cluster that has a leader and another member. */
+    default void hasPeers() {}
+
     /**
      * Called when this node is no longer a member of its cluster: it was removed, or it has lost its original data
      * folder.

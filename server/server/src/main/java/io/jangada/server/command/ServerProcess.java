@@ -47,9 +47,7 @@ public final class ServerProcess {
         this.config = config;
         this.likeEtcd = likeEtcd;
         this.notifySocket = environment.get(SystemdNotification.VARIABLE);
-        this.started = Optional.ofNullable(environment.get(StartedFile.VARIABLE))
-                .filter(file -> !file.isEmpty())
-                .map(file -> new StartedFile(Path.of(file).toAbsolutePath()));
+        this.started = StartedFile.of(config, environment);
         LibraryDefaults.placeNativeCode(config.dataDir());
     }
 
@@ -98,7 +96,7 @@ public final class ServerProcess {
     JangadaServer start() {
         started.ifPresent(file -> file.check(config));
         JangadaServer server = JangadaServer.start(config, new Events());
-        started.ifPresent(StartedFile::create);
+        started.filter(StartedFile::isChosen).ifPresent(file -> file.create(config));
         if (likeEtcd) {
             // This line of etcd 3.3 needs no leader. Cluster launchers start the next member after it.
             LOG.info("listening for client requests on {}", addresses());
@@ -145,6 +143,11 @@ public final class ServerProcess {
         @Override
         public void leader(String leader, long term) {
             print(new ProcessEvent.Leader(leader, term));
+        }
+
+        @Override
+        public void hasPeers() {
+            started.filter(file -> !file.isChosen()).ifPresent(file -> file.create(config));
         }
 
         @Override

@@ -21,6 +21,7 @@ public final class StatusLog {
     private long term = -1;
     private boolean failed;
     private boolean rejected;
+    private boolean hadPeers;
 
     public StatusLog(ServerConfig config, ClusterView clusterView, ServerEvents events, FinalStop finalStop) {
         this.config = config;
@@ -44,6 +45,12 @@ public final class StatusLog {
         }
         reportRejection(status.rejectedBy());
         NodeId now = status.raft().leader();
+        if (!hadPeers
+                && !now.isNone()
+                && status.raft().currentMembership().members().size() > 1) {
+            hadPeers = true;
+            events.hasPeers();
+        }
         long nowTerm = status.raft().term();
         if (now.equals(leader) && (nowTerm == term || now.isNone())) {
             return;

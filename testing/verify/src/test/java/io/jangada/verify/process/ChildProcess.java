@@ -44,6 +44,10 @@ public final class ChildProcess implements AutoCloseable {
         // A test must not use the cloud account of its user.
         builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+        if (!environment.containsKey("XDG_STATE_HOME")) {
+            // As in a container, no file outside the data folder outlasts a server.
+            builder.environment().put("JANGADA_STARTED_FILE", "");
+        }
         builder.environment().putAll(environment);
         try {
             Process process = builder.start();
