@@ -127,6 +127,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejects puts for lack of space."
           remedy: docs/server/monitoring.md#jangadanospace
+      - alert: JangadaNoLeases
+        expr: |
+          jangada_lease_wait_seconds{job=~".*jangada.*"} > 60
+        labels:
+          severity: critical
+        annotations:
+          summary: "After a restore or recovery, {{ $labels.instance }} grants no leases for more than a minute."
+          remedy: docs/server/monitoring.md#jangadanoleases
       - alert: JangadaCorrupt
         expr: |
           jangada_alarm{job=~".*jangada.*", type="corrupt"} == 1

@@ -60,15 +60,16 @@ final class StatusCommand extends ClientCommand {
             rows.add(row);
             problems.put(row, "this " + (votes(member) ? "voter" : "learner") + " is silent. Check that it runs");
         }
-        List<String> differences = states.values().stream()
+        StateResponse newest = states.values().stream()
                 .max(Comparator.comparingLong(state -> state.getMembership().getIndex()))
-                .<List<String>>map(StateResponse::getDifferentSettingsList)
-                .orElse(List.of());
+                .orElse(StateResponse.getDefaultInstance());
+        List<String> differences = newest.getDifferentSettingsList();
         if (isJson()) {
             printProblems(differences);
         } else {
             printTables(rows, differences);
         }
+        newest.getUnusedAddressesList().forEach(err()::println);
         problems.values().stream()
                 .map(ErrorAdvice::of)
                 .distinct()
@@ -76,6 +77,7 @@ final class StatusCommand extends ClientCommand {
                 .forEach(err()::println);
         boolean healthy = reports.named().problems().isEmpty()
                 && reports.silent().stream().noneMatch(StatusCommand::votes)
+                && newest.getUnusedAddressesCount() == 0
                 && (ignoreSettings || differences.isEmpty())
                 && states.values().stream().noneMatch(state -> StatusTable.hasProblem(state.getArchive()))
                 && answers.values().stream().allMatch(answer -> answer.getErrorsCount() == 0);

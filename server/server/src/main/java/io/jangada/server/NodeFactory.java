@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +96,9 @@ record NodeFactory(
                 .self(identity.self(), config.advertisePeerUrl().address())
                 .membership(identity.initial())
                 .addressReader(text -> MemberAddress.tryParse(text)
-                        .map(address -> moved.peerUrls(address.name(), address.peerUrls()).stream()
+                        .map(address -> Stream.of(
+                                        moved.peerUrls(address.name(), address.peerUrls()), address.previousUrls())
+                                .flatMap(List::stream)
                                 .map(HttpUrl::address)
                                 .collect(Collectors.joining(",")))
                         .orElse(null))

@@ -194,6 +194,7 @@ public record ServerJobs(
         Supplier<MemberAddress> address = () -> new MemberAddress(
                 config.name(),
                 List.of(config.advertisePeerUrl()),
+                List.of(),
                 clientUrls,
                 IndexQuota.announcement(backend.store()),
                 shared.withCurrentFiles(config).text());

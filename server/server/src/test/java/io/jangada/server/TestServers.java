@@ -7,6 +7,7 @@ import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import java.io.IOException;
@@ -45,6 +46,10 @@ final class TestServers implements AutoCloseable, ServerEvents {
 
     /** Starts a member with settings that replace the usual ones. */
     void start(int member, Map<Setting, String> own) {
+        running.put(member, JangadaServer.start(config(member, own), this));
+    }
+
+    ServerConfig config(int member, Map<Setting, String> own) {
         Settings settings = new Settings();
         settings.put(Setting.NAME, name(member), "test");
         settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
@@ -57,7 +62,7 @@ final class TestServers implements AutoCloseable, ServerEvents {
         settings.put(Setting.INITIAL_CLUSTER, cluster, "test");
         shared.forEach((setting, value) -> settings.put(setting, value, "test"));
         own.forEach((setting, value) -> settings.put(setting, value, "test"));
-        running.put(member, JangadaServer.start(ConfigReader.read(null, settings, Map.of()), this));
+        return ConfigReader.read(null, settings, Map.of());
     }
 
     void stop(int... members) {

@@ -156,6 +156,7 @@ final class AdminService {
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
                 .setIndexLimitBytes(backend.writes().quota().limitBytes())
+                .addAllUnusedAddresses(clusterView.settings().unusedAddresses())
                 .addAllDifferentSettings(clusterView.settings().differences())
                 .build();
     }

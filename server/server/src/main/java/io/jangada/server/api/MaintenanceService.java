@@ -35,7 +35,6 @@ import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.api.message.UnknownEnumValueException;
 import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterView;
-import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
@@ -64,7 +63,6 @@ final class MaintenanceService {
     private final StoreReads reads;
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
-    private final DamageWatch damage;
 
     MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands) {
         this.backend = backend;
@@ -79,7 +77,6 @@ final class MaintenanceService {
         this.reads = new StoreReads(backend.readPool());
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
-        this.damage = backend.damage();
     }
 
     ServerServiceDefinition definition() {
@@ -225,7 +222,7 @@ final class MaintenanceService {
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setDbSizeQuota(backend.quotaBytes())
-                .addAllErrors(MemberProblems.of(status, alarms.all(), damage, backend.rebuild(), store.leases()))
+                .addAllErrors(MemberProblems.of(status, backend))
                 .build();
     }
 }

@@ -3,8 +3,8 @@ package io.jangada.server.api;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.membership.Epochs;
 import io.jangada.core.model.DiskStall;
-import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.Alarm;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Rebuild;
 import io.jangada.server.net.ServerError;
@@ -17,8 +17,9 @@ final class MemberProblems {
 
     private MemberProblems() {}
 
-    static List<String> of(
-            NodeStatus status, List<Alarm> alarms, DamageWatch damage, Rebuild rebuild, LeaseTimes leases) {
+    static List<String> of(NodeStatus status, Backend backend) {
+        Rebuild rebuild = backend.rebuild();
+        DamageWatch damage = backend.damage();
         List<String> problems = new ArrayList<>();
         if (status.raft().leader().isNone()) {
             problems.add(ServerError.NO_LEADER.text());
@@ -30,12 +31,13 @@ final class MemberProblems {
         if (rebuild.awaitsEpoch()) {
             problems.add("the member waits for " + Epochs.WAIT);
         }
-        long waitSeconds = leases.remainingWaitSeconds();
+        long waitSeconds = backend.store().leases().remainingWaitSeconds();
         if (waitSeconds >= 0) {
             problems.add("no leases are granted for another " + waitSeconds + " s, because clients can hold locks from"
                     + " before the restore or recovery. If they have all stopped, run 'jangada lease end-wait'");
         }
-        alarms.forEach(alarm -> problems.add(textOf(alarm)));
+        backend.alarms().all().forEach(alarm -> problems.add(textOf(alarm)));
+        backend.writes().quota().ownShortage().ifPresent(problems::add);
         damage.found().ifPresent(problems::add);
         damage.failedSnapshot(status.raft().snapshotIndex())
                 .ifPresent(reason -> problems.add("snapshots fail, so the log grows: " + reason));

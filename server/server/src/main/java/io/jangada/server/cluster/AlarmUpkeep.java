@@ -4,6 +4,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
@@ -12,10 +13,13 @@ import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.server.cluster.Writes.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +27,10 @@ import org.slf4j.LoggerFactory;
  * Checks whether an alarm must be raised or disarmed.
  *
  * <ul>
- *   <li>Each member raises NOSPACE when its store exceeds the quota or its live data fills the index, and disarms it
- *       when there is space again.
- *   <li>The leader disarms the alarms of removed members, and NOSPACE of silent ones when their data has shrunk.
+ *   <li>The leader raises NOSPACE when its store exceeds the quota, and disarms it when there is space again. The store
+ *       of a follower can be larger, but that member may fail.
+ *   <li>The leader does the same while the index outgrows a voter that the quorum needs.
+ *   <li>The leader disarms the alarms of removed members.
  *   <li>A member with corrupt data ends its watches and transfers its leadership, because a leader sends its data to
  *       new members.
  * </ul>
@@ -36,7 +41,6 @@ public final class AlarmUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmUpkeep.class);
 
     private static final Duration LIMIT = Duration.ofSeconds(3);
-    private static final String INDEX_DETAIL = "the index of keys has ";
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
@@ -51,6 +55,8 @@ public final class AlarmUpkeep {
     private final Runnable endStreams;
     private boolean exceeded;
     private boolean corrupt;
+    private boolean indexWasFull;
+    private boolean wasTooSmall;
 
     /**
      * Creates the checks.
@@ -77,27 +83,23 @@ public final class AlarmUpkeep {
     public void check() {
         checkMembers();
         checkQuota();
-        checkSilentMembers();
+        logMemory();
         checkData();
     }
 
-    /** A member that is down cannot end its alarm. It gets the deletions and compactions when it returns. */
-    private void checkSilentMembers() {
-        long quotaBytes = quota.getAsLong();
-        for (Alarm alarm : store.alarms()) {
-            boolean cured = isOfIndex(alarm)
-                    ? store.liveIndexBytes() < writes.quota().limitBytes()
-                    : quotaBytes > 0 && !exceeded;
-            if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
-                change(false, alarm);
-            }
+    private void logMemory() {
+        boolean isFull = writes.quota().isFull();
+        if (isFull && !indexWasFull) {
+            LOG.warn("alarm NOSPACE: {}", alarms.indexDetail());
+        } else if (!isFull && indexWasFull) {
+            LOG.info("alarm NOSPACE of the index has ended");
         }
-    }
-
-    /** Only a leader knows the progress of others. */
-    private boolean isSilent(long member) {
-        return node.progress().stream()
-                .anyMatch(peer -> peer.node().value() == member && peer.unheardForNanos() > LIMIT.toNanos());
+        indexWasFull = isFull;
+        Optional<String> shortage = writes.quota().ownShortage();
+        if (shortage.isPresent() && !wasTooSmall) {
+            LOG.warn("{}", shortage.get());
+        }
+        wasTooSmall = shortage.isPresent();
     }
 
     private void checkData() {
@@ -137,31 +139,36 @@ public final class AlarmUpkeep {
             exceeded = isExceeded;
             quotaListener.accept(isExceeded);
         }
-        long self = clusterView.self().value();
-        List<Alarm> raised = store.alarms().stream()
-                .filter(alarm -> alarm.member() == self && alarm.type() == Alarm.Type.NOSPACE)
-                .toList();
-        long indexBytes = store.liveIndexBytes();
-        boolean indexIsFull = indexBytes >= store.memory().limitBytes();
-        if (!raised.isEmpty()) {
-            raised.stream()
-                    .filter(alarm -> isOfServer(alarm) && !(isOfIndex(alarm) ? indexIsFull : isExceeded))
+        if (!node.status().raft().leads()) {
+            return;
+        }
+        boolean isShort = isExceeded || endangersQuorum();
+        if (isShort && !alarms.isQuotaExceeded()) {
+            String detail = isExceeded
+                    ? "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes
+                            + ". Delete keys (jangada del) and compact (jangada compact), or raise the quota"
+                    : "the quorum needs a member whose memory is nearly full. Start the voters that are down, or"
+                            + " delete keys (jangada del) and compact (jangada compact)";
+            change(true, new Alarm(clusterView.self().value(), Alarm.Type.NOSPACE, detail));
+        } else if (!isShort) {
+            store.alarms().stream()
+                    .filter(alarm -> alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm))
                     .forEach(alarm -> change(false, alarm));
-        } else if (indexIsFull) {
-            String detail = INDEX_DETAIL + (indexBytes >> 20) + " MiB of memory, which is its limit. Delete keys"
-                    + " (jangada del), or remove leases, users or roles. Or restart the"
-                    + " members one at a time with " + IndexMemory.settingFor(indexBytes);
-            change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
-        } else if (isExceeded) {
-            String detail = "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes
-                    + ". Delete keys (jangada del) and compact (jangada compact), or raise the quota";
-            change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
         }
     }
 
-    /** Returns whether the alarm was raised because the index of a member fills its memory. */
-    static boolean isOfIndex(Alarm alarm) {
-        return alarm.type() == Alarm.Type.NOSPACE && alarm.detail().startsWith(INDEX_DETAIL);
+    /** Returns whether a voter with less memory would soon stop, although it takes the place of a silent one. */
+    private boolean endangersQuorum() {
+        Set<NodeId> silent = node.progress().stream()
+                .filter(peer -> peer.unheardForNanos() > LIMIT.toNanos())
+                .map(PeerProgress::node)
+                .collect(Collectors.toSet());
+        IndexMemory needed = new IndexMemory(clusterView
+                .settings()
+                .heapBytes(clusterView.self(), store.memory().heapBytes(), silent));
+        return needed.heapBytes() > 0
+                && needed.limitBytes() < writes.quota().limitBytes()
+                && store.indexBytes() > (needed.limitBytes() + needed.ceilingBytes()) / 2;
     }
 
     /** Proposes a change, which the next check repeats if it fails. */

@@ -11,16 +11,18 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * The shared settings that the members have announced, and the policy that follows from them. Each member derives the
  * same policy, so it does not depend on the leader. Immutable.
  *
- * <p>A member that is down counts. A member that has never run has announced nothing.
+ * <p>A voter that is down counts. A member that has never run has announced nothing. Limits follow a majority of the
+ * voters, because the others may fail.
  */
 public final class ClusterSettings {
     private final Membership membership;
@@ -42,23 +44,46 @@ public final class ClusterSettings {
         return membership.equals(other);
     }
 
-    /** Returns the longest history that any member keeps. The own setting is newer than its announcement. */
+    /** Returns the longest history that any voter keeps, but no limit unless a majority has one. */
     public HistoryLimit history(NodeId self, HistoryLimit own) {
-        return others(self).map(SharedValues::history).reduce(own, HistoryLimit::and);
+        List<HistoryLimit> all = ofVoters(self, own, setting(SharedValues::history));
+        long limited =
+                all.stream().filter(each -> !each.equals(HistoryLimit.NONE)).count();
+        return limited > all.size() / 2 ? all.stream().reduce(HistoryLimit.NONE, HistoryLimit::and) : HistoryLimit.NONE;
     }
 
-    /** Returns the smallest quota of any member; 0 if none has one. */
+    /** Returns the largest quota that a majority allows; 0 if a majority has none. */
     public long quotaBytes(NodeId self, long own) {
-        return LongStream.concat(LongStream.of(own), others(self).mapToLong(SharedValues::quotaBytes))
-                .filter(bytes -> bytes > 0)
-                .min()
-                .orElse(0);
+        long quota = ofMajority(ofVoters(self, own, setting(SharedValues::quotaBytes)).stream()
+                .map(bytes -> bytes > 0 ? bytes : Long.MAX_VALUE)
+                .toList());
+        return quota == Long.MAX_VALUE ? 0 : quota;
     }
 
-    private Stream<SharedValues> others(NodeId self) {
-        return announced.entrySet().stream()
-                .filter(member -> !member.getKey().equals(self))
-                .map(Map.Entry::getValue);
+    /** Returns the largest heap that a majority has, if these members have none. */
+    long heapBytes(NodeId self, long own, Set<NodeId> silent) {
+        return ofMajority(ofVoters(self, own, id -> silent.contains(id) ? Optional.of(0L) : announcedHeap(id)));
+    }
+
+    private Optional<Long> announcedHeap(NodeId id) {
+        return Optional.of(Member.of(id, membership).maxIndexBytes() * IndexQuota.ANNOUNCED_SHARE)
+                .filter(bytes -> bytes > 0);
+    }
+
+    private static long ofMajority(List<Long> values) {
+        return values.stream().sorted().toList().get((values.size() - 1) / 2);
+    }
+
+    private <T> Function<NodeId, Optional<T>> setting(Function<SharedValues, T> value) {
+        return id -> Optional.ofNullable(announced.get(id)).map(value);
+    }
+
+    /** Returns the known values of the voters, or else the own one. The own value is newer than its announcement. */
+    private <T> List<T> ofVoters(NodeId self, T own, Function<NodeId, Optional<T>> announcement) {
+        List<T> values = membership.voters().stream()
+                .flatMap(id -> id.equals(self) ? Stream.of(own) : announcement.apply(id).stream())
+                .toList();
+        return values.isEmpty() ? List.of(own) : values;
     }
 
     /**
@@ -102,6 +127,21 @@ public final class ClusterSettings {
             }
         }
         return lines;
+    }
+
+    /** Returns a line for each member that has not run at its peer URLs since their update. */
+    public List<String> unusedAddresses() {
+        return membership.members().stream()
+                .flatMap(id -> MemberAddress.tryParse(membership.infoOf(id).address()).stream()
+                        .filter(known -> !known.previousUrls().isEmpty())
+                        .map(known -> unusedAddress(id, known)))
+                .toList();
+    }
+
+    private static String unusedAddress(NodeId id, MemberAddress known) {
+        return "member " + (known.name().isEmpty() ? id : known.name()) + " does not use its listed peer URL "
+                + MemberAddress.join(known.peerUrls()) + ". Start it with that URL, or go back: jangada member update "
+                + id + " --peer-urls " + MemberAddress.join(known.previousUrls());
     }
 
     private static String describe(Setting setting, List<String> items) {

@@ -7,6 +7,7 @@ import io.jangada.kv.StoreHistory;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.cluster.Writes.Kind;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -17,8 +18,9 @@ import org.slf4j.LoggerFactory;
  * Compacts the older half of the history before it fills the index or the disk, whatever the retention.
  *
  * <p>History may take three quarters of the space that the live data leaves. The last quarter takes the writes until
- * the compaction has freed its space. Each member applies this rule, because only it knows its disk. Members that
- * compact at the same time choose about the same revision.
+ * the compaction has freed its space. Each member applies this rule, but for its disk only if the cluster
+ * {@linkplain OtherDisks needs it}. Otherwise it falls behind. Members that compact at the same time choose about the
+ * same revision.
  */
 public final class HistoryRelief {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRelief.class);
@@ -30,16 +32,22 @@ public final class HistoryRelief {
     private final Writes writes;
     private final KeyValueStore store;
     private final StoreHistory history;
+    private final OtherDisks others;
     private final AtomicBoolean compacting = new AtomicBoolean();
 
     /** The time until which the store frees disk space at any cost. Only for the thread of the regular check. */
     private long reclaimUntilNanos;
+
+    private CompletableFuture<?> survey = CompletableFuture.completedFuture(null);
+    /** True while the history fills this disk, and a quorum continues without this member. */
+    private volatile boolean keepsHistory;
 
     HistoryRelief(RaftNode<?> node, KeyValueStore store, Writes writes) {
         this.node = node;
         this.writes = writes;
         this.store = store;
         this.history = store.history();
+        this.others = new OtherDisks(node, writes.requests().clock());
         this.reclaimUntilNanos = writes.requests().clock().nanoTime();
     }
 
@@ -76,17 +84,37 @@ public final class HistoryRelief {
         long bytes = history.mayFreeDiskSpace() ? history.diskBytes() : 0;
         if (bytes >= StoreHistory.LEAST_DISK_BYTES && freeBytes.getAsLong() < bytes / HISTORY_PER_FREE) {
             reclaimUntilNanos = nowNanos + StoreHistory.RECLAIM_NANOS;
-            compact(history::middleOfDisk, "the disk", timer);
+            if (survey.isDone()) {
+                survey = relieveIfNeeded(bytes, timer);
+            }
             history.hurry();
+        } else {
+            keepsHistory = false;
         }
         return nowNanos - reclaimUntilNanos < 0;
+    }
+
+    private CompletableFuture<?> relieveIfNeeded(long historyBytes, ScheduledExecutorService timer) {
+        long compacted = store.compactRevision();
+        return others.needThisMember(historyBytes / HISTORY_PER_FREE, timer).thenAccept(needed -> {
+            keepsHistory = !needed;
+            // Another member can have compacted during the survey.
+            if (needed && store.compactRevision() == compacted) {
+                compact(history::middleOfDisk, "the disk", timer);
+            }
+        });
+    }
+
+    /** Returns whether a write that a full disk has rejected can wait for a compaction. Thread-safe. */
+    boolean freesDisk() {
+        return !keepsHistory && history.mayFreeDiskSpace();
     }
 
     /** Returns the space above that with which the node accepts commands again. */
     private long freeDiskBytes() {
         StorageSpace space = node.status().disk().space();
         // The node also counts its spare log files. If only the separate disk of the log is full, no compaction helps.
-        return Math.max(space.usableBytes(), history.usableDiskBytes()) - space.reserveBytes() / 4 * 5;
+        return OtherDisks.freeBytes(Math.max(space.usableBytes(), history.usableDiskBytes()), space.reserveBytes());
     }
 
     private boolean canCompact() {

@@ -3,6 +3,7 @@ package io.jangada.server.cluster;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.auth.AuthState;
@@ -18,20 +19,23 @@ import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
+ * Admits the commands of clients so that the index of the store fits into the memory of a quorum. Thread-safe.
  *
  * <ul>
  *   <li>Leases, alarms, users and roles {@linkplain KeyValueStore#indexBytes count} as part of the index.
- *   <li>A member cannot refuse a committed command. So the limit is the smallest one that any member has
- *       {@linkplain MemberAddress#maxIndexBytes announced}, also if that member is down or lags.
+ *   <li>The limit is the largest one that a majority of the voters has {@linkplain MemberAddress#maxIndexBytes
+ *       announced}. A smaller member cannot refuse a committed command, so it stops when its heap is full.
  *   <li>While the live data is at the limit, commands that add to the index are rejected.
  *   <li>While history fills the rest of the index or the disk, they wait for the {@link HistoryRelief}.
  *   <li>Commands that the members have proposed but not applied may add a sixth of the limit. Further ones wait.
@@ -47,9 +51,13 @@ public final class IndexQuota {
     private static final int SHARE_IN_PROGRESS = 6;
 
     /** The membership stores this fraction of the heap of each member. */
-    private static final int ANNOUNCED_SHARE = 3;
+    static final int ANNOUNCED_SHARE = 3;
+
+    /** The time for which a rejection counts. A member that gets no further writes must become healthy again. */
+    private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final RaftNode<?> node;
+    private final Clock clock;
     private final KeyValueStore store;
     private final ClusterView clusterView;
 
@@ -61,12 +69,15 @@ public final class IndexQuota {
 
     private final HistoryRelief relief;
     private volatile KnownLimit known;
+    private volatile boolean diskRejected;
+    private volatile long diskRejectedAtNanos;
 
     /** The limit of a membership, whose addresses are too expensive to parse for each command. */
     private record KnownLimit(Membership members, IndexMemory memory, int count) {}
 
-    IndexQuota(RaftNode<?> node, KeyValueStore store, ClusterView clusterView, HistoryRelief relief) {
+    IndexQuota(RaftNode<?> node, KeyValueStore store, ClusterView clusterView, HistoryRelief relief, Clock clock) {
         this.node = node;
+        this.clock = clock;
         this.store = store;
         this.clusterView = clusterView;
         this.relief = relief;
@@ -78,22 +89,38 @@ public final class IndexQuota {
         return store.memory().heapBytes() / ANNOUNCED_SHARE;
     }
 
-    /** Returns the smallest limit of this member and the others, in bytes. */
+    /** Returns the limit of the cluster, in bytes. */
     public long limitBytes() {
-        return smallest().memory().limitBytes();
+        return ofQuorum().memory().limitBytes();
     }
 
-    private KnownLimit smallest() {
+    /** Returns whether the live data has reached the limit. */
+    boolean isFull() {
+        return store.liveIndexBytes() >= limitBytes();
+    }
+
+    /** Returns the remedy if the index has outgrown this member, but not the quorum. */
+    public Optional<String> ownShortage() {
+        IndexMemory own = store.memory();
+        return own.limitBytes() < limitBytes() && store.indexBytes() > own.limitBytes()
+                ? Optional.of("this member has less memory than a quorum, and stops when the index exceeds "
+                        + (own.ceilingBytes() >> 20) + " MiB. Restart it with the JANGADA_MEMORY of the others")
+                : Optional.empty();
+    }
+
+    /** Returns whether the last addition through this member was recent, and has failed for lack of disk space. */
+    boolean lacksDiskSpace() {
+        return diskRejected && clock.nanoTime() - diskRejectedAtNanos < REJECTION_NANOS;
+    }
+
+    private KnownLimit ofQuorum() {
         Membership members = clusterView.currentMembership();
         KnownLimit limit = known;
         if (!limit.members().equals(members)) {
-            long smallest = members.members().stream()
-                    .filter(id -> !id.equals(clusterView.self()))
-                    .mapToLong(id -> Member.of(id, members).maxIndexBytes() * ANNOUNCED_SHARE)
-                    .filter(bytes -> bytes > 0)
-                    .reduce(store.memory().heapBytes(), Math::min);
+            long heap = new ClusterSettings(members)
+                    .heapBytes(clusterView.self(), store.memory().heapBytes(), Set.of());
             limit = new KnownLimit(
-                    members, new IndexMemory(smallest), members.members().size());
+                    members, new IndexMemory(heap), members.members().size());
             known = limit;
         }
         return limit;
@@ -129,19 +156,22 @@ public final class IndexQuota {
         if (bytes == 0) {
             return attempt.get();
         }
-        KnownLimit smallest = smallest();
-        long limit = smallest.memory().limitBytes();
-        ServerException rejection = rejection(request, bytes, smallest.memory(), timer);
+        KnownLimit quorum = ofQuorum();
+        long limit = quorum.memory().limitBytes();
+        ServerException rejection = rejection(request, bytes, quorum.memory(), timer);
         if (rejection != null) {
             return CompletableFuture.failedFuture(rejection);
         }
         long before = reservedBytes.getAndAdd(bytes);
-        if (before > 0 && before + bytes > limit / SHARE_IN_PROGRESS / smallest.count()) {
+        if (before > 0 && before + bytes > limit / SHARE_IN_PROGRESS / quorum.count()) {
             reservedBytes.addAndGet(-bytes);
             settleUnknownOutcomes();
             return CompletableFuture.failedFuture(new ServerException(Limit.INDEX_MEMORY));
         }
         return attempt.get().exceptionallyCompose(this::waitIfDiskIsFreed).whenComplete((response, failure) -> {
+            if (failure == null && diskRejected) {
+                diskRejected = false;
+            }
             if (causeOf(failure) instanceof OutcomeUnknownException) {
                 unknownBytes.addAndGet(bytes);
             } else {
@@ -175,10 +205,15 @@ public final class IndexQuota {
     }
 
     private CompletableFuture<KvResponse> waitIfDiskIsFreed(Throwable failure) {
-        boolean waits = causeOf(failure) instanceof OverloadedException overloaded
-                && overloaded.limit() == OverloadedException.Limit.SPACE
-                && store.history().mayFreeDiskSpace();
-        return CompletableFuture.failedFuture(waits ? new ServerException(Limit.DISK_SPACE) : failure);
+        if (causeOf(failure) instanceof OverloadedException overloaded
+                && overloaded.limit() == OverloadedException.Limit.SPACE) {
+            diskRejectedAtNanos = clock.nanoTime();
+            diskRejected = true;
+            if (relief.freesDisk()) {
+                return CompletableFuture.failedFuture(new ServerException(Limit.DISK_SPACE));
+            }
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 
     private static @Nullable Throwable causeOf(@Nullable Throwable failure) {

@@ -36,6 +36,6 @@ public interface LocalMember {
 
     /** Returns the alarms in force, as this member knows them. */
     default ActiveAlarms alarms() {
-        return new ActiveAlarms(node(), store(), clusterView());
+        return writes().alarms();
     }
 }

@@ -25,15 +25,22 @@ import java.util.StringJoiner;
  *
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn
+ * @param previousUrls the peer URLs before an update. Members also try them, until this one runs with a new URL
  * @param clientUrls the addresses for clients; empty until the member has announced them
  * @param maxIndexBytes a third of the member's heap, which determines the {@linkplain IndexQuota limit of the index}; 0
  *     if it has announced none
  * @param settings the text of its {@link io.jangada.server.config.SharedValues}; empty if it has announced none
  */
 public record MemberAddress(
-        String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, long maxIndexBytes, String settings) {
+        String name,
+        List<HttpUrl> peerUrls,
+        List<HttpUrl> previousUrls,
+        List<HttpUrl> clientUrls,
+        long maxIndexBytes,
+        String settings) {
     private static final String NAME = "name";
     private static final String PEERS = "peers";
+    private static final String PREVIOUS = "previous-peers";
     private static final String SECURE_PEERS = "secure-peers";
     private static final String CLIENTS = "clients";
     private static final String SECURE_CLIENTS = "secure-clients";
@@ -46,6 +53,7 @@ public record MemberAddress(
 
     public MemberAddress {
         peerUrls = List.copyOf(peerUrls);
+        previousUrls = List.copyOf(previousUrls);
         // The order of the stored fields, so that a member does not announce equal URLs again.
         clientUrls = clientUrls.stream()
                 .sorted(Comparator.comparingInt(url -> url.isSocket() ? 2 : url.secure() ? 1 : 0))
@@ -61,12 +69,21 @@ public record MemberAddress(
 
     /** Creates the description of a member that has announced no memory and no settings. */
     public MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls) {
-        this(name, peerUrls, clientUrls, 0, "");
+        this(name, peerUrls, List.of(), clientUrls, 0, "");
     }
 
     /** Returns this description with other addresses for members. */
-    public MemberAddress withPeerUrls(List<HttpUrl> urls) {
-        return new MemberAddress(name, urls, clientUrls, maxIndexBytes, settings);
+    public MemberAddress withPeerUrls(List<HttpUrl> urls, List<HttpUrl> previous) {
+        return new MemberAddress(name, urls, previous, clientUrls, maxIndexBytes, settings);
+    }
+
+    /**
+     * Returns this description after an update. It keeps the URLs that were last in use, as the new ones can be wrong.
+     */
+    MemberAddress movedTo(List<HttpUrl> urls) {
+        List<HttpUrl> used = previousUrls.isEmpty() ? peerUrls : previousUrls;
+        boolean keepsAll = used.stream().allMatch(url -> urls.stream().anyMatch(url::hasAddressOf));
+        return withPeerUrls(urls, keepsAll ? List.of() : used);
     }
 
     /** Returns the stored text. */
@@ -76,6 +93,9 @@ public record MemberAddress(
             text.append(NAME).append('=').append(name).append(' ');
         }
         text.append(PEERS).append('=').append(join(peerUrls));
+        if (!previousUrls.isEmpty()) {
+            text.append(' ').append(PREVIOUS).append('=').append(join(previousUrls));
+        }
         if (!clientUrls.isEmpty()) {
             text.append(' ').append(CLIENTS).append('=').append(join(clientUrls));
         }
@@ -113,6 +133,7 @@ public record MemberAddress(
                 fields.getOrDefault(FULL_NAME, fields.getOrDefault(NAME, "")),
                 urls(fields.getOrDefault(
                         SOCKET_PEERS, fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, "")))),
+                urls(fields.getOrDefault(PREVIOUS, "")),
                 clients,
                 maxIndexBytes(fields.getOrDefault(MAX_INDEX_BYTES, "0")),
                 fields.getOrDefault(SETTINGS, ""));
@@ -144,7 +165,7 @@ public record MemberAddress(
         return urls;
     }
 
-    private static String join(List<HttpUrl> urls) {
+    static String join(List<HttpUrl> urls) {
         StringJoiner text = new StringJoiner(",");
         for (HttpUrl url : urls) {
             text.add(url.toString());

@@ -24,7 +24,7 @@ public final class MemberAnnouncement {
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 5_000;
-    private static final long CHECK_MILLIS = 30_000;
+    private static final int CHECK_SECONDS = 30;
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private final ClusterView clusterView;
@@ -56,41 +56,54 @@ public final class MemberAnnouncement {
             gateway.change(plan, requests.deadlineAfter(LIMIT), timer).whenComplete((done, failure) -> {
                 if (failure == null) {
                     LOG.info("announced this member's name and client URLs to the cluster");
-                    checkAgain();
+                    checkAgain(now, CHECK_SECONDS);
                 } else {
                     LOG.debug("cannot announce this member's name to the cluster yet", failure);
                     timer.execute(this::later);
                 }
             });
         } else {
-            checkAgain();
+            checkAgain(now, CHECK_SECONDS);
         }
     }
 
-    private void checkAgain() {
-        timer.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    /** Schedules the next check for a change of the membership. The files of the settings are read less often. */
+    private void checkAgain(Membership checked, int secondsLeft) {
+        timer.schedule(
+                () -> {
+                    if (secondsLeft > 1 && clusterView.currentMembership().equals(checked)) {
+                        checkAgain(checked, secondsLeft - 1);
+                    } else {
+                        check();
+                    }
+                },
+                1,
+                TimeUnit.SECONDS);
     }
 
     private boolean isKnown(Membership now, MemberAddress wanted) {
         return MemberAddress.tryParse(now.infoOf(clusterView.self()).address())
-                .filter(known -> known.equals(wanted.withPeerUrls(peerUrls(now, wanted))))
+                .filter(known -> known.equals(describe(known, wanted)))
                 .isPresent();
     }
 
-    /** Returns the peer URLs of the membership, unless they have moved. The own one gets the scheme that is in use. */
-    private List<HttpUrl> peerUrls(Membership now, MemberAddress wanted) {
+    /**
+     * Keeps the peer URLs of the membership, unless they have moved. The own one gets the scheme that is in use. The
+     * URLs from before an update end when this member runs with a new one.
+     */
+    private MemberAddress describe(MemberAddress known, MemberAddress wanted) {
         HttpUrl own = wanted.peerUrls().get(0);
-        return moved.peerUrls(wanted.name(), Member.of(clusterView.self(), now).peerUrls()).stream()
+        List<HttpUrl> urls = moved.peerUrls(wanted.name(), known.peerUrls()).stream()
                 .map(url -> url.hasAddressOf(own) ? own : url)
                 .toList();
+        return wanted.withPeerUrls(urls, moved.hasOwn(urls) ? List.of() : known.previousUrls());
     }
 
-    /** Keeps the addresses of the membership. This member announces only its name, its client URLs and TLS. */
     private MembershipChange plan(MembershipAt now, MemberAddress wanted) {
         NodeId self = clusterView.self();
-        List<HttpUrl> peerUrls = peerUrls(now.membership(), wanted);
-        MemberAddress address = peerUrls.isEmpty() ? wanted : wanted.withPeerUrls(peerUrls);
-        return MemberChanges.describe(now.membership(), self, address);
+        MemberAddress known =
+                MemberAddress.tryParse(now.membership().infoOf(self).address()).orElse(wanted);
+        return MemberChanges.describe(now.membership(), self, describe(known, wanted));
     }
 
     /** Schedules the next check. The random part prevents members that start together from repeatedly conflicting. */

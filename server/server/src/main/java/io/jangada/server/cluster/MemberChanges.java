@@ -95,7 +95,7 @@ public final class MemberChanges {
         requireMember(now, id);
         requireFree(now, id, peerUrls);
         MemberAddress moved = MemberAddress.tryParse(now.infoOf(id).address())
-                .map(known -> known.withPeerUrls(peerUrls))
+                .map(known -> known.movedTo(peerUrls))
                 .orElseGet(() -> new MemberAddress("", peerUrls, List.of()));
         return describe(now, id, moved);
     }

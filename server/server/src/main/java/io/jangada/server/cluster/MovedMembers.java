@@ -28,7 +28,12 @@ public record MovedMembers(ServerConfig config) {
 
     /** Returns whether the membership has a peer URL of this server for the member. */
     public boolean isReachable(NodeId self, Membership membership) {
-        return Member.of(self, membership).peerUrls().stream()
+        return hasOwn(Member.of(self, membership).peerUrls());
+    }
+
+    /** Returns whether the settings of this server have one of these peer URLs. */
+    boolean hasOwn(List<HttpUrl> urls) {
+        return urls.stream()
                 .anyMatch(url -> url.hasAddressOf(config.advertisePeerUrl())
                         || config.listenPeerUrls().stream().anyMatch(url::hasAddressOf));
     }

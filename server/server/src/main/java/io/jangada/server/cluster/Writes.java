@@ -50,9 +50,9 @@ public final class Writes {
             ClusterRequests<KvResponse> requests,
             int maxRequestBytes) {
         this.requests = requests;
-        this.alarms = new ActiveAlarms(node, store, clusterView);
         this.relief = new HistoryRelief(node, store, this);
-        this.quota = new IndexQuota(node, store, clusterView, relief);
+        this.quota = new IndexQuota(node, store, clusterView, relief, requests.clock());
+        this.alarms = new ActiveAlarms(node, store, clusterView, quota);
         this.maxRequestBytes = maxRequestBytes;
     }
 
@@ -62,6 +62,10 @@ public final class Writes {
 
     public HistoryRelief relief() {
         return relief;
+    }
+
+    public ActiveAlarms alarms() {
+        return alarms;
     }
 
     public IndexQuota quota() {
@@ -88,8 +92,7 @@ public final class Writes {
                     : requests.propose(command, Supplier::get, deadlineNanos, timer);
         }
         if (alarms.isAnyRaised() && TxnRequests.puts(request.content()) && alarms.isQuotaExceeded()) {
-            ServerError error = alarms.isIndexFull() ? ServerError.INDEX_FULL : ServerError.NO_SPACE;
-            return CompletableFuture.failedFuture(new ServerException(error));
+            return CompletableFuture.failedFuture(new ServerException(ServerError.NO_SPACE));
         }
         if (command.length > maxRequestBytes && !isGuardedPutThatFits(request.content())) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));

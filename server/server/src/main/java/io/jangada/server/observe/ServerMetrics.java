@@ -78,12 +78,16 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 backend.store().liveIndexBytes());
         text.gauge(
                 "jangada_index_memory_limit_bytes",
-                "Live size of the index at which puts are rejected: the smallest limit of all members",
+                "Live size of the index at which puts are rejected: the largest limit that a quorum has",
                 backend.writes().quota().limitBytes());
         text.gauge(
                 "jangada_leases",
                 "The number of leases",
                 backend.store().leases().count());
+        text.gauge(
+                "jangada_lease_wait_seconds",
+                "Remaining time without new leases after a restore or recovery",
+                Math.max(0, backend.store().leases().remainingWaitSeconds()));
         List<Alarm> alarms = backend.alarms().all();
         for (Alarm.Type type : Alarm.Type.values()) {
             text.flag(

@@ -128,7 +128,8 @@ class MembershipServicesTest {
                 .addPeerURLs("http://10.9.9.9:1")
                 .build());
         assertThat(port.node().status().raft().currentMembership().infoOf(TestPort.OTHER))
-                .isEqualTo(MemberInfo.at("name=n2 peers=http://10.9.9.9:1 clients=http://10.0.0.2:2379,http://b:1"));
+                .isEqualTo(MemberInfo.at("name=n2 peers=http://10.9.9.9:1 previous-peers=http://10.0.0.2:2380"
+                        + " clients=http://10.0.0.2:2379,http://b:1"));
         assertError(
                 () -> cluster.memberUpdate(MemberUpdateRequest.newBuilder()
                         .setID(0x22)

@@ -2,6 +2,8 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.kv.KeyValueStore;
@@ -14,6 +16,7 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.server.TestMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,12 +65,12 @@ class AlarmUpkeepTest {
     void onlyTheAlarmsOfClientsOutliveTheirMembers() {
         Alarm own = new Alarm(SELF.value(), Alarm.Type.NOSPACE, "");
         Alarm ofClient = new Alarm(77, Alarm.Type.NOSPACE, "");
-        Alarm ofServer = new Alarm(OTHER.value(), Alarm.Type.NOSPACE, "the quota is exceeded");
+        Alarm ofServer = new Alarm(OTHER.value(), Alarm.Type.CORRUPT, "the keys differ");
         for (Alarm alarm : List.of(own, ofClient, ofServer)) {
             member.propose(new AlarmChangeRequest(true, alarm));
         }
         upkeep.check();
-        assertThat(store.alarms()).containsExactly(own, ofServer, ofClient);
+        assertThat(store.alarms()).containsExactly(own, ofClient, ofServer);
         member.become(9, SELF);
         member.node().lagBehind(-1);
         upkeep.check();
@@ -78,15 +81,36 @@ class AlarmUpkeepTest {
     }
 
     @Test
-    void theLeaderEndsTheAlarmOfAMemberThatIsDown() {
+    void onlyTheStoreOfTheLeaderDecides() {
         member.propose(
-                new AlarmChangeRequest(true, new Alarm(OTHER.value(), Alarm.Type.NOSPACE, "the index of keys has 1")));
-        member.node().know(new PeerProgress(OTHER, PeerProgress.State.REPLICATE, 1, 2, 0));
-        upkeep.check();
-        assertThat(store.alarms()).hasSize(1);
-        member.node().know(new PeerProgress(OTHER, PeerProgress.State.PROBE, 1, 2, Long.MAX_VALUE));
+                new AlarmChangeRequest(true, new Alarm(OTHER.value(), Alarm.Type.NOSPACE, "of the last leader")));
         upkeep.check();
         assertThat(store.alarms()).isEmpty();
+
+        member.propose(new PutRequest(Bytes.of("a"), Bytes.wrap(new byte[11_000]), 0, false, false, false));
+        member.node().lead(OTHER, 4);
+        upkeep.check();
+        assertThat(store.alarms()).isEmpty();
+        assertThat(exceeded).as("a follower still frees space").containsExactly(true);
+    }
+
+    @Test
+    void putsStopBeforeASmallVoterThatTheQuorumNeeds() {
+        NodeId large = NodeId.of(3);
+        try (TestMember leader = new TestMember(0, SELF)) {
+            AlarmUpkeep checks = new AlarmUpkeep(leader.backend(), leader.timer(), _ -> {}, () -> {});
+            leader.node()
+                    .become(Membership.ofVoters(Map.of(
+                            SELF, MemberInfo.at("peers=http://a:1"),
+                            OTHER, MemberInfo.at("peers=http://b:1 max-index-bytes=1000000"),
+                            large, MemberInfo.at("peers=http://c:1 max-index-bytes=1000000000"))));
+            leader.propose(new PutRequest(Bytes.of("k".repeat(1 << 20)), Bytes.EMPTY, 0, false, false, false));
+            for (long silence : new long[] {0, Long.MAX_VALUE, 0}) {
+                leader.node().know(new PeerProgress(large, PeerProgress.State.PROBE, 1, 2, silence));
+                checks.check();
+                assertThat(leader.store().alarms()).hasSize(silence == 0 ? 0 : 1);
+            }
+        }
     }
 
     /** A leader sends its data to new members. */

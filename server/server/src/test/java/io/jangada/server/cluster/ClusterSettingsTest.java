@@ -73,17 +73,26 @@ class ClusterSettingsTest {
         ServerConfig own = members.get(leader - 1);
         HistoryLimit history = cluster.history(NodeId.of(leader), own.history());
         List<HistoryLimit> wanted = members.stream().map(ServerConfig::history).toList();
-        assertThat(wanted)
-                .as(seed)
-                .allMatch(each -> each.time().compareTo(history.time()) <= 0 && each.revisions() <= history.revisions())
-                .anyMatch(each -> each.time().equals(history.time()))
-                .anyMatch(each -> each.revisions() == history.revisions());
+        int majority = members.size() / 2 + 1;
+        if (members.size() - Collections.frequency(wanted, HistoryLimit.NONE) < majority) {
+            assertThat(history).as(seed).isEqualTo(HistoryLimit.NONE);
+        } else {
+            assertThat(wanted)
+                    .as(seed)
+                    .allMatch(each ->
+                            each.time().compareTo(history.time()) <= 0 && each.revisions() <= history.revisions())
+                    .anyMatch(each -> each.time().equals(history.time()))
+                    .anyMatch(each -> each.revisions() == history.revisions());
+        }
         List<Long> quotas =
                 members.stream().map(each -> each.limits().quotaBytes()).toList();
+        int unlimited = Collections.frequency(quotas, 0L);
         assertThat(cluster.quotaBytes(NodeId.of(leader), own.limits().quotaBytes()))
                 .as(seed)
-                .isEqualTo(quotas.contains(900L) ? 900 : quotas.contains(5_000L) ? 5_000 : 0);
-
+                .isEqualTo(
+                        unlimited >= majority
+                                ? 0
+                                : unlimited + Collections.frequency(quotas, 5_000L) >= majority ? 5_000 : 900);
         List<String> archives = members.stream()
                 .map(member -> Optional.ofNullable(member.archive())
                         .map(archive -> archive.url() + " " + archive.retention())
@@ -196,7 +205,8 @@ class ClusterSettingsTest {
         for (ServerConfig member : members) {
             int id = info.size() + 1;
             String settings = SharedValues.of(member).text();
-            MemberAddress address = new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), 1, settings);
+            MemberAddress address =
+                    new MemberAddress("n" + id, List.of(new HttpUrl("a", id)), List.of(), List.of(), 1, settings);
             info.put(NodeId.of(id), MemberInfo.at(address.text()));
         }
         return Membership.ofVoters(info);

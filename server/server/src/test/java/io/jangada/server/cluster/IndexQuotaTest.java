@@ -30,6 +30,8 @@ import io.jangada.server.net.ServerError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +85,37 @@ class IndexQuotaTest {
         assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
         announceLimit(2 * IndexMemory.ofThisProcess().limitBytes());
         assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
+    }
+
+    @Test
+    void aSmallLearnerOrOneSmallVoterOfThreeSetsNoLimit() {
+        NodeId third = NodeId.of(3);
+        SortedMap<NodeId, MemberInfo> info = new TreeMap<>(Map.of(
+                OTHER, MemberInfo.at("peers=http://b:1 max-index-bytes=" + (8 << 20)),
+                third, MemberInfo.at("peers=http://c:1 max-index-bytes=" + (1L << 40))));
+        member.node().become(new Membership(List.of(SELF), List.of(OTHER, third), List.of(), new TreeMap<>(), info, 9));
+        assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
+        member.node()
+                .become(new Membership(List.of(SELF, OTHER, third), List.of(), List.of(), new TreeMap<>(), info, 9));
+        assertThat(quota.limitBytes()).isEqualTo(IndexMemory.ofThisProcess().limitBytes());
+    }
+
+    @Test
+    void theAlarmLastsAsLongAsTheLimitOfAnotherMemberRejectsPuts() {
+        propose(put(1, SMALL), PATIENT).join();
+        announceLimit(SMALL);
+        assertThat(member.backend().alarms().all()).extracting(Alarm::type).containsExactly(Alarm.Type.NOSPACE);
+        announceLimit(LIMIT);
+        assertThat(member.backend().alarms().all()).isEmpty();
+    }
+
+    @Test
+    void aPutThatOtherDisksRejectRaisesTheAlarmUntilTheNextOneSucceeds() {
+        member.node().failNext(new OverloadedException(OverloadedException.Limit.SPACE, "no quorum has space"));
+        assertThat(propose(put(1, 1), PATIENT)).isCompletedExceptionally();
+        assertThat(member.backend().alarms().all()).extracting(Alarm::type).containsExactly(Alarm.Type.NOSPACE);
+        propose(put(1, 1), PATIENT).join();
+        assertThat(member.backend().alarms().all()).isEmpty();
     }
 
     @Test
