@@ -5,6 +5,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Runs the production node in a simulation. The only class of the simulator that depends on its implementation. */
 public final class LocalNodeProcess implements SimProcess {
@@ -49,7 +51,7 @@ public final class LocalNodeProcess implements SimProcess {
     }
 
     /** Starts the production node on this machine. */
-    public static SimProcess start(Machine machine) {
+    public static LocalNodeProcess start(Machine machine) {
         Duration timeout = Plans.requestTimeout(machine.config().timing());
         int entries = machine.snapshotEntries();
         SnapshotPolicy policy = entries == 0 ? SnapshotPolicy.ON_REQUEST : new SnapshotPolicy(entries, Long.MAX_VALUE);
@@ -92,6 +94,16 @@ public final class LocalNodeProcess implements SimProcess {
     @Override
     public CompletableFuture<Boolean> allMembersUpgraded() {
         return local.allMembersUpgraded();
+    }
+
+    /** See {@link LocalNode#reportWith}. */
+    public void reportWith(Supplier<byte[]> source) {
+        local.reportWith(source);
+    }
+
+    /** See {@link LocalNode#collectReports}. */
+    public CompletableFuture<Map<NodeId, byte[]>> collectReports(Duration limit) {
+        return local.collectReports(limit);
     }
 
     @Override

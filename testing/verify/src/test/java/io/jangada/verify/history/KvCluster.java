@@ -25,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +48,7 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
     private final ChangeLog changes = new ChangeLog();
     private final List<String> violations = new ArrayList<>();
     private final Map<String, Long> checks = new TreeMap<>();
+    private Function<NodeId, KvMember.Resources> resources;
     private Scheduler scheduler = new Scheduler();
     private Consumer<KvMember> rebuilding = member -> {};
 
@@ -68,11 +70,18 @@ final class KvCluster implements SimProcess.Factory, ClientTime {
                 .forEach((setting, value) -> settings.put(setting, value, "the seed"));
         this.config = ConfigReader.read(null, settings, Map.of());
         this.smallIndexes = new SmallIndexes(this);
+        this.resources = _ -> new KvMember.Resources(config, smallIndexes.memory(), () -> Long.MAX_VALUE);
+    }
+
+    /** Gives later processes other limits than those of the seed. */
+    void useResources(Function<NodeId, KvMember.Resources> ofMember) {
+        resources = ofMember;
     }
 
     @Override
     public SimProcess start(Machine machine) {
-        KvMember started = new KvMember(machine, this);
+        KvMember started =
+                new KvMember(machine, this, resources.apply(machine.config().self()));
         members.put(started.id(), started);
         rebuilding.accept(started);
         return started;

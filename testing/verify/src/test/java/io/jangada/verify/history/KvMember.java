@@ -7,6 +7,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.MemberReports;
+import io.jangada.api.internal.ReleaseGate;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
@@ -14,9 +16,11 @@ import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
+import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.server.ServerJobs;
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.KeyUsage;
@@ -41,6 +45,7 @@ import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -51,6 +56,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** A process of a simulated server: the production node, store, services and jobs, without ports and threads. */
 final class KvMember implements SimProcess {
@@ -58,7 +65,8 @@ final class KvMember implements SimProcess {
     private final NodeId id;
     private final SimThreads threads;
     private final KeyValueStore store;
-    private final SimProcess process;
+    private final LocalNodeProcess process;
+    private final ServerConfig config;
     private final ApiServices services;
     private final CallRules rules;
     private final Account account;
@@ -70,18 +78,22 @@ final class KvMember implements SimProcess {
     private long leaderlessNanos = Long.MAX_VALUE;
 
     /** The type of the node that the services use. */
-    private interface StoreNode extends RaftNode<KvResponse> {}
+    private interface StoreNode extends RaftNode<KvResponse>, MemberReports, ReleaseGate {}
+
+    /** The limits of one process. The store is in memory, but reports the free space of its disk. */
+    record Resources(ServerConfig config, IndexMemory memory, LongSupplier usableDiskBytes) {}
 
     /** Starts a member on this machine. */
-    KvMember(Machine machine, KvCluster cluster) {
+    KvMember(Machine machine, KvCluster cluster, Resources resources) {
+        this.config = resources.config();
         this.cluster = cluster;
         id = machine.config().self();
         threads = new SimThreads(machine.clock().nanoTime());
         int speed = bug() == PlantedBug.FAST_LEASES ? 2 : 1;
         store = KeyValueStore.open(
-                new MemoryEngine(),
+                withDisk(new MemoryEngine(), resources.usableDiskBytes()),
                 () -> speed * threads.ticker().nanoTime(),
-                cluster.smallIndexes().memory());
+                resources.memory());
         store.responses().enable();
         KvStateMachine stateMachine = new KvStateMachine(
                 machine.stateMachine(), store, () -> cluster.changes().record(store, cluster.now()));
@@ -96,9 +108,22 @@ final class KvMember implements SimProcess {
         services = new ApiServices(backend, streams, usage);
         rules = ApiServices.limits(backend);
         account = requireNonNull(backend.budget().open(InetAddress.getLoopbackAddress(), threads));
-        ServerJobs jobs =
-                new ServerJobs(backend, cluster.config(), () -> threads, usage, null, state -> {}, streams::endCurrent);
+        ServerJobs jobs = new ServerJobs(backend, config, () -> threads, usage, null, state -> {}, streams::endCurrent);
         threads.execute(() -> jobs.begin(List.of(), () -> {}, () -> {}));
+    }
+
+    private static Engine withDisk(Engine engine, LongSupplier usableBytes) {
+        return (Engine) Proxy.newProxyInstance(
+                Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, (proxy, method, arguments) -> {
+                    try {
+                        Object result = method.getName().equals("usableBytes")
+                                ? usableBytes.getAsLong()
+                                : method.invoke(engine, arguments);
+                        return result instanceof Engine replacement ? withDisk(replacement, usableBytes) : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     /** Returns the node with the commands and results of the store in place of those of the simulator. */
@@ -111,6 +136,12 @@ final class KvMember implements SimProcess {
                         node().propose(KvStateMachine.mark(withSeededKey((byte[]) arguments[0])))
                                 .thenApply(stateMachine::response);
                     case "status" -> bug().change(node().status());
+                    case "allMembersUpgraded" -> process.allMembersUpgraded();
+                    case "collectReports" -> process.collectReports((Duration) arguments[0]);
+                    case "reportWith" -> {
+                        process.reportWith(() -> (byte[]) ((Supplier<?>) arguments[0]).get());
+                        yield null;
+                    }
                     default -> method.invoke(node(), arguments);
                 });
     }
@@ -126,7 +157,6 @@ final class KvMember implements SimProcess {
     }
 
     private Backend backend(StoreNode node, Timing timing) {
-        ServerConfig config = cluster.config();
         Clock clock = threads.ticker()::nanoTime;
         ClientBudget budget = new ClientBudget(1 << 30);
         LeaderWatch watch = new LeaderWatch(node);

@@ -54,6 +54,30 @@ class KvSimulationTest {
     }
 
     @Test
+    void limitsFollowTheQuorum() {
+        for (long seed = 0; seed < 4 * Seeds.count(10); seed++) {
+            assertThat(LimitsDraw.run(seed).violations()).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    @Test
+    void aRestoreWaitsOnlyForLeasesThatCanBeAlive() {
+        for (long seed = 0; seed < Seeds.count(20); seed++) {
+            assertThat(LeaseWaitDraw.run(seed).violations()).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    /** {@code -Dkv.restores=COUNT} runs more seeds. */
+    @Test
+    void clientsSurviveRestores() {
+        for (long seed = 0; seed < Long.getLong("kv.restores", Seeds.count(10)); seed++) {
+            assertThat(RestoreDraw.run(seed, PlantedBug.NONE).violations())
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void restoresThatKeepTheRevisionBreakEachPromise() {
         Set<String> missing = new TreeSet<>(RESTORE_CHECKERS);
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {

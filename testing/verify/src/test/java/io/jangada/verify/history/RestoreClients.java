@@ -22,6 +22,8 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
 
 /**
  * Clients that keep their revisions, caches and locks while the cluster goes back. Their calls do not depend on when
- * that happens, and they judge only the responses.
+ * that happens, and they judge only the responses. Like Lua, they send only 14 digits of a revision.
  */
 final class RestoreClients extends ServiceClient {
     private static final ByteString KEY = bytes("key");
@@ -101,7 +103,15 @@ final class RestoreClients extends ServiceClient {
                 header.getRevision() >= least,
                 "NoRevisionReturns",
                 () -> "a response has revision " + header.getRevision() + " instead of at least " + least);
+        cluster.require(
+                rounded(header.getRevision()) == header.getRevision(),
+                "FourteenDigits",
+                () -> "a client rounds the revision " + header.getRevision());
         highestRevision = Math.max(highestRevision, header.getRevision());
+    }
+
+    private static long rounded(long revision) {
+        return new BigDecimal(revision, new MathContext(14)).longValue();
     }
 
     private void put() {
@@ -140,7 +150,7 @@ final class RestoreClients extends ServiceClient {
                 .addCompare(Compare.newBuilder()
                         .setKey(KEY)
                         .setTarget(Compare.CompareTarget.MOD)
-                        .setModRevision(seen.getModRevision()))
+                        .setModRevision(rounded(seen.getModRevision())))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(nextPut()))
                 .build();
         send(KVGrpc.getTxnMethod(), request, reply -> {
@@ -166,7 +176,7 @@ final class RestoreClients extends ServiceClient {
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(KEY)
-                        .setStartRevision(revision + 1)
+                        .setStartRevision(rounded(revision + 1))
                         .setPrevKv(true))
                 .build();
         send(WatchGrpc.getWatchMethod(), request, reply -> {

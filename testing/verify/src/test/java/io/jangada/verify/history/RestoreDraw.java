@@ -2,46 +2,21 @@ package io.jangada.verify.history;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.ClusterId;
-import io.jangada.api.StateMachine;
-import io.jangada.api.StateSnapshot;
-import io.jangada.core.config.Limits;
-import io.jangada.core.config.Options;
-import io.jangada.core.config.RaftConfig;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.kv.BackupState;
-import io.jangada.kv.model.Bytes;
-import io.jangada.node.Worker;
-import io.jangada.server.data.BackupWriter;
-import io.jangada.server.data.Restoration;
 import io.jangada.storage.ForcedMembership;
-import io.jangada.storage.LogIdentity;
-import io.jangada.storage.LogOptions;
 import io.jangada.storage.NodeFolder;
-import io.jangada.storage.SegmentedLog;
-import io.jangada.storage.SnapshotFiles;
-import io.jangada.storage.SnapshotOptions;
-import io.jangada.testkit.disk.SimDisk;
-import io.jangada.testkit.disk.Survival;
-import io.jangada.testkit.sim.FaultPlan;
-import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.Scheduler;
-import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.virtual.VirtualNetwork;
-import io.jangada.testkit.virtual.VirtualProcess;
-import java.io.ByteArrayOutputStream;
+import io.jangada.verify.history.DrawnServer.Backup;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -50,58 +25,43 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulates a cluster that goes back several times, while its {@link RestoreClients} keep running. It is restored from
  * any earlier backup, or recovered from members that were cut off. Messages get lost, one clock of three can be wrong,
- * and members crash, above all while they start an epoch.
+ * and members crash, above all while they start an epoch. A restore can lack a machine, which joins later.
  */
 final class RestoreDraw {
     /** One of this many seeds of the {@link KvSimulation} has this draw. */
     private static final int SEEDS = 4;
 
-    private static final long SECOND = 1_000_000_000;
+    private static final long SECOND = DrawnServer.SECOND;
     private static final long DAY_MILLIS = 86_400_000;
-    private static final Timing TIMING = Timing.ofMillis(100, 300, 600);
     private static final List<NodeId> IDS =
             LongStream.rangeClosed(1, 3).mapToObj(NodeId::of).toList();
 
-    private final Scheduler time = new Scheduler();
+    private final DrawnServer.World world;
+    private final Scheduler time;
     private final SimRandom chance;
     private final KvCluster cluster;
     private final VirtualNetwork network;
     private final Membership first;
-    private final LogOptions logOptions;
-    private final List<Server> servers = new ArrayList<>();
+    private final List<DrawnServer> servers = new ArrayList<>();
     /** The servers that clients call. They are stopped between a restore and the next start. */
-    private List<Server> addressed = List.of();
+    private List<DrawnServer> addressed = List.of();
+
+    /** The restored server that starts only after the others have served. */
+    private @Nullable DrawnServer late;
+
+    private @Nullable Backup restored;
 
     private final List<Backup> backups = new ArrayList<>();
 
-    private record Backup(LogBase base, Bytes state) {}
-
     private RestoreDraw(long seed, PlantedBug bug) {
         chance = new SimRandom(seed).fork("restores");
-        FaultPlan usual = FaultPlan.of(seed);
-        FaultPlan plan = new FaultPlan(
-                IDS.size(),
-                TIMING,
-                usual.limits(),
-                usual.faults(),
-                usual.network(),
-                usual.disk(),
-                usual.faultIntervalNanos(),
-                usual.chaosNanos(),
-                0,
-                usual.clients(),
-                usual.keys(),
-                usual.thinkNanos(),
-                usual.maxPayloadBytes(),
-                usual.operations(),
-                usual.decay());
-        cluster = new KvCluster(bug, plan, chance);
-        cluster.useTime(time);
-        network = new VirtualNetwork(time, chance, 1_000_000);
-        logOptions = new LogOptions(64 << 10, 4 << 10, 0, chance::next, Runnable::run, 0);
         SortedMap<NodeId, MemberInfo> voters = new TreeMap<>();
         IDS.forEach(id -> voters.put(id, MemberInfo.at("peers=http://localhost:" + id.value())));
         first = Membership.ofVoters(voters);
+        world = DrawnServer.World.of(seed, chance, bug, first, 0);
+        time = world.time();
+        cluster = world.cluster();
+        network = world.network();
     }
 
     /** Adds the checks and violations of this draw to those of a simulation, if its seed has one. */
@@ -125,9 +85,10 @@ final class RestoreDraw {
     }
 
     private void simulate() throws IOException {
-        IDS.forEach(id -> servers.add(new Server(id, 0)));
+        IDS.forEach(id -> servers.add(new DrawnServer(world, id, 0)));
         startAll();
-        RestoreClients clients = new RestoreClients(cluster, () -> requireNonNull(chance.pick(addressed).member));
+        RestoreClients clients =
+                new RestoreClients(cluster, () -> chance.pick(addressed).member());
         clients.start();
         awaitProgress(clients);
         // A backup from before the first lease cannot show how long leases last.
@@ -149,11 +110,44 @@ final class RestoreDraw {
             startAll();
             for (int crash = chance.below(3); crash > 0; crash--) {
                 network.runFor(chance.exponential(SECOND / 2));
-                chance.pick(servers).start();
+                start(chance.pick(servers));
             }
             network.endFaults();
             awaitProgress(clients);
+            if (late != null && round == 2 && chance.chance(0.7)) {
+                repeatRestore(late, clients);
+            } else if (late != null) {
+                start(late);
+                servers.add(late);
+                addressed = List.of(late);
+                late = null;
+                awaitProgress(clients);
+                addressed = List.copyOf(servers);
+            }
         }
+    }
+
+    /**
+     * Restores a member again that has lost its disk, while the missing one starts. The two are a majority with only
+     * the backup, but they can reach the member with the later writes.
+     */
+    private void repeatRestore(DrawnServer missing, RestoreClients clients) throws IOException {
+        DrawnServer lost = servers.remove(chance.below(2));
+        long revision = lost.member().store().revision();
+        lost.kill();
+        DrawnServer again = new DrawnServer(world, lost.owner.node(), 0);
+        again.restore(requireNonNull(restored));
+        // All three start together, so the member with the writes does not always stand first.
+        start(servers.getFirst());
+        start(again);
+        start(missing);
+        servers.add(missing);
+        addressed = List.of(missing);
+        awaitProgress(clients);
+        cluster.require(
+                missing.member().store().revision() < revision + 10_000,
+                "NoSecondEpoch",
+                () -> "the cluster has gone back to the backup");
     }
 
     /** Runs until the clients have written and got the lock. A quota can prevent that. */
@@ -168,52 +162,48 @@ final class RestoreDraw {
 
     private boolean hasAlarm() {
         return servers.stream()
-                .anyMatch(server ->
-                        !requireNonNull(server.member).store().alarms().isEmpty());
+                .anyMatch(server -> !server.member().store().alarms().isEmpty());
     }
 
     private void saveBackup() throws IOException {
-        KvMember newest = servers.stream()
-                .map(server -> requireNonNull(server.member))
-                .max(Comparator.comparingLong(member -> member.store().lastApplied()))
-                .orElseThrow();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        // KvStateMachine begins with the length of the other state.
-        bytes.write(new byte[Integer.BYTES]);
-        try (BackupState state = newest.store().backup()) {
-            state.writeTo(bytes);
-            LogBase base = new LogBase(state.appliedIndex(), state.appliedTerm(), true);
-            backups.add(new Backup(base, Bytes.wrap(bytes.toByteArray())));
-        }
+        backups.add(servers.stream()
+                .max(Comparator.comparingLong(server -> server.member().store().lastApplied()))
+                .orElseThrow()
+                .saveBackup());
     }
 
     private void restore(Backup backup) throws IOException {
-        servers.forEach(Server::kill);
+        servers.forEach(DrawnServer::kill);
         servers.clear();
-        BackupWriter.Content state = out -> out.write(backup.state().array());
+        restored = backup;
         for (NodeId id : IDS) {
             boolean wrongClock = id.equals(IDS.get(0)) && chance.chance(0.3);
-            Server server = new Server(id, wrongClock ? chance.pick(List.of(-DAY_MILLIS, DAY_MILLIS)) : 0);
+            DrawnServer server =
+                    new DrawnServer(world, id, wrongClock ? chance.pick(List.of(-DAY_MILLIS, DAY_MILLIS)) : 0);
             servers.add(server);
             if (cluster.bug() == PlantedBug.KEPT_REVISION) {
                 LogBase base = backup.base();
-                NodeFolder.create(server.disk, server.owner, base, first, state, base.term());
+                NodeFolder.create(server.disk, server.owner, base, first, backup.content(), base.term());
             } else {
-                Restoration.createForEpoch(server.disk, server.owner, backup.base(), first, state);
+                server.restore(backup);
             }
+        }
+        if (cluster.bug() == PlantedBug.NONE && chance.chance(0.4)) {
+            // Two members need clocks that agree.
+            late = servers.remove(0);
         }
     }
 
     /** The survivors have right clocks, because fewer than three cannot correct one. */
     private void recover() throws IOException {
-        Server lagging = servers.get(1);
+        DrawnServer lagging = servers.get(1);
         network.isolate(lagging.owner.node());
         network.runFor(chance.between(SECOND / 10, 2 * SECOND));
-        servers.forEach(Server::kill);
+        servers.forEach(DrawnServer::kill);
         network.heal(lagging.owner.node());
-        Server chosen = lagging;
+        DrawnServer chosen = lagging;
         ForcedMembership.Survivor best = ForcedMembership.describe(lagging.disk);
-        Server other = servers.get(2);
+        DrawnServer other = servers.get(2);
         servers.retainAll(chance.chance(0.6) ? List.of(lagging) : List.of(lagging, other));
         ForcedMembership.Survivor second = ForcedMembership.describe(other.disk);
         Comparator<ForcedMembership.Survivor> byLog = Comparator.comparingLong(ForcedMembership.Survivor::lastTerm)
@@ -226,87 +216,17 @@ final class RestoreDraw {
                 servers.stream().map(server -> server.owner.node()).toList();
         Membership remaining =
                 ForcedMembership.only(requireNonNull(best.membership()).membership(), voters);
-        ForcedMembership.append(chosen.disk, logOptions, remaining, best.nextTerm());
+        ForcedMembership.append(chosen.disk, world.logOptions(), remaining, best.nextTerm());
     }
 
     private void startAll() throws IOException {
-        for (Server server : servers) {
-            server.start();
+        for (DrawnServer server : servers) {
+            start(server);
         }
         addressed = List.copyOf(servers);
     }
 
-    /** A disk with its latest process. */
-    private final class Server {
-        private final SimDisk disk = new SimDisk("disk");
-        private final LogIdentity owner;
-        private final long clockErrorMillis;
-        private VirtualProcess process = new VirtualProcess(time);
-        private @Nullable KvMember member;
-
-        Server(NodeId id, long clockErrorMillis) {
-            this.owner = new LogIdentity(new ClusterId(1), id);
-            this.clockErrorMillis = clockErrorMillis;
-        }
-
-        void kill() {
-            process.kill();
-            disk.crash(Survival.NOTHING);
-        }
-
-        void start() throws IOException {
-            kill();
-            process = new VirtualProcess(time);
-            process.shiftWallClock(clockErrorMillis);
-            SegmentedLog log = SegmentedLog.open(disk, owner, logOptions);
-            Options options = Options.DEFAULT.withIncarnation(log.incarnation());
-            SimProcess started = cluster.start(new Machine(
-                    new RaftConfig(owner.node(), first, TIMING, Limits.DEFAULT, options),
-                    log,
-                    SnapshotFiles.open(log, new SnapshotOptions(2, 4 << 10)),
-                    network.attach(owner.node(), log.incarnation(), process),
-                    new NoState(),
-                    process,
-                    chance.pick(List.of(0, 30)),
-                    chance.next()));
-            member = (KvMember) started;
-            for (SimProcess.Part part : SimProcess.Part.values()) {
-                Worker worker = new PartWorker(started, part);
-                process.drive(worker, () -> chance.exponential(1_000_000), worker::runOnce);
-            }
-        }
-    }
-
-    private record PartWorker(SimProcess process, SimProcess.Part part) implements Worker {
-        @Override
-        public long runOnce(long nowNanos) {
-            return process.run(part, nowNanos);
-        }
-
-        @Override
-        public String roleName() {
-            return part.name();
-        }
-
-        @Override
-        public void onWork(Runnable signal) {
-            process.onWork(part, signal);
-        }
-    }
-
-    /** Takes the place of the simulator's own state machine. */
-    private static final class NoState implements StateMachine<Long> {
-        @Override
-        public Long apply(long index, long term, byte[] command) {
-            return index;
-        }
-
-        @Override
-        public Optional<StateSnapshot> snapshot() {
-            return Optional.of(StateSnapshot.of(new byte[0]));
-        }
-
-        @Override
-        public void restore(long index, long term, InputStream state) {}
+    private void start(DrawnServer server) throws IOException {
+        server.start(chance.pick(List.of(0, 30)));
     }
 }

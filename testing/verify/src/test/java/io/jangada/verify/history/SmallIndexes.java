@@ -28,8 +28,10 @@ final class SmallIndexes {
 
     /** Returns the memory for the next process of a member. */
     IndexMemory memory() {
-        return drawn
-                ? new IndexMemory(EMPTY_HEAP_BYTES + chance.between(LEAST_BYTES + 20, 2 * LEAST_BYTES) * 20 / 9)
-                : IndexMemory.ofThisProcess();
+        return drawn ? withLimit(chance.between(LEAST_BYTES + 20, 2 * LEAST_BYTES)) : IndexMemory.ofThisProcess();
+    }
+
+    static IndexMemory withLimit(long bytes) {
+        return new IndexMemory(EMPTY_HEAP_BYTES + bytes * 20 / 9);
     }
 }
