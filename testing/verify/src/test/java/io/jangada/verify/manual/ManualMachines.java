@@ -117,6 +117,7 @@ final class ManualMachines implements AutoCloseable {
     ChildProcess.Finished tryTo(int machine, String printed) {
         String line = real(machine, printed);
         List<String> words = new ArrayList<>(Arrays.asList(line.strip().split("\\s+", -1)));
+        words.replaceAll(word -> word.equals("\"\"") ? "" : word);
         String program = words.remove(0);
         if (program.equals("export")) {
             words.forEach(word -> environment.put(word.split("=", 2)[0], word.split("=", 2)[1]));
