@@ -70,13 +70,13 @@ class EpochTest {
     @Test
     void anEarlierLeaseCountsForNoFurtherRestoreAfterTheWait() {
         apply(new LeaseGrantRequest(7, 86_400));
-        apply(new RecoveryRequest.Prepare(86_400, ""));
+        apply(new PutRequest(Bytes.of("job/7"), Bytes.EMPTY, 7, false, false, false));
         startEpoch(START);
         assertThat(store.leases().remainingWaitSeconds()).isEqualTo(86_400);
         apply(new RecoveryRequest.EndWait(store.restoreState().epochIndex()));
         apply(new RecoveryRequest.SetLongestLease(store.leases().longestHeldSeconds()));
         startEpoch(START + 1);
-        assertThat(apply(new LeaseGrantRequest(8, 2))).isInstanceOf(KvResponse.LeaseGrant.class);
+        assertThat(store.leases().remainingWaitSeconds()).isZero();
     }
 
     @Test

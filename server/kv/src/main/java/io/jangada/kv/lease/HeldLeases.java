@@ -42,12 +42,12 @@ final class HeldLeases {
     }
 
     /**
-     * Continues from a stored state. It does not show which leases were renewed, so all count that fit its record.
+     * Continues from a stored state. It does not show which leases were renewed, so all count up to the longest time.
      * After the wait of an epoch, the earlier leases have no holders.
      */
-    void continueFrom(RestoreState state, Stream<Lease> leases, long nowNanos) {
+    void continueFrom(RestoreState state, long longestSeconds, Stream<Lease> leases, long nowNanos) {
         renewed.clear();
-        leases.filter(lease -> !lease.isShort() && lease.ttlSeconds() <= state.leaseSeconds())
+        leases.filter(lease -> !lease.isShort() && lease.ttlSeconds() <= longestSeconds)
                 .filter(lease -> state.waitSeconds() > 0 || lease.renewedAt() > state.epochIndex())
                 .forEach(renewed::add);
         shortUses.put(Math.min(state.leaseSeconds(), UNKNOWN_SHORT), nowNanos);

@@ -59,6 +59,9 @@ public final class LeaseTimes {
 
     private long waitEnd;
 
+    /** The state before the latest batch. Only it shows which leases an earlier wait has left without holders. */
+    private RestoreState previous = RestoreState.NONE;
+
     /** Creates an empty collection with a source of nanoseconds that never goes back. */
     public LeaseTimes(LongSupplier nanoClock) {
         this.clock = new LeaseClock(nanoClock);
@@ -102,14 +105,16 @@ public final class LeaseTimes {
             held.waitEnded();
         } else if (state.waitSeconds() != 0 && waitingEpoch != state.epochIndex()) {
             waitingEpoch = state.epochIndex();
-            countHeld(state);
+            countHeld(state.leaseSeconds());
             // A backup can record a long lease that has ended.
             waitEnd = endOf(Math.min(state.waitSeconds(), longestHeldSeconds()), clock.nanos());
         }
+        previous = state;
     }
 
-    private void countHeld(RestoreState state) {
-        held.continueFrom(state, countdowns.values().stream().map(each -> each.lease), clock.nanos());
+    private void countHeld(long longestSeconds) {
+        held.continueFrom(
+                previous, longestSeconds, countdowns.values().stream().map(each -> each.lease), clock.nanos());
     }
 
     /** Returns the rest of that wait in seconds, rounded up; −1 if there is no wait. */
@@ -127,8 +132,9 @@ public final class LeaseTimes {
         countdowns.clear();
         queue.clear();
         leases.forEach(this::changed);
+        previous = state;
         awaitHolders(state);
-        countHeld(state);
+        countHeld(state.leaseSeconds());
     }
 
     /** Starts the time of a lease that was granted or renewed, or ends the time of a revoked one (entry 0). */
