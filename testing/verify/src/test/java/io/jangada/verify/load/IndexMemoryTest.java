@@ -8,7 +8,9 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.ports.FreePorts;
+import io.jangada.server.command.ExitCode;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.HealthProbe;
 import io.jangada.verify.process.MemberChannels;
@@ -29,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,12 +68,16 @@ final class IndexMemoryTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void putsAreRejectedUntilKeysAreDeleted() throws Exception {
-        start(0);
-        start(1);
-        ChildProcess small = start(SMALL);
+        start(0, "256m");
+        start(1, "256m");
+        ChildProcess small = start(SMALL, "128m");
+        long smallLimit = new IndexMemory(128 << 20).limitBytes();
         awaitHealth(0, 1, SMALL);
         Waiting.until(
-                "the smallest limit", LIMIT, () -> limit(0) == limit(SMALL) && limit(1) == limit(SMALL), this::logs);
+                "the limit of the quorum",
+                LIMIT,
+                () -> Stream.of(0, 1, SMALL).allMatch(member -> limit(member) > 2 * smallLimit),
+                this::logs);
         small.terminate();
         assertThat(small.awaitExit(LIMIT)).isZero();
 
@@ -82,8 +89,13 @@ final class IndexMemoryTest {
         }
         assertThat(metric(0, "jangada_index_memory_bytes")).isLessThan(limit(0) * 1.2);
 
-        ChildProcess restarted = start(SMALL);
         Waiting.until("the alarm", LIMIT, () -> problems().contains("NOSPACE the index of keys has"), this::logs);
+
+        ChildProcess outgrown = start(SMALL, "128m");
+        assertThat(outgrown.awaitExit(LIMIT)).isEqualTo(ExitCode.NODE_FAILED);
+        String advice = outgrown.log().replaceFirst("(?s).*if you set the heap, -Xmx(\\d+m).*", "$1");
+        assertThat(advice).matches("\\d+m");
+        ChildProcess restarted = start(SMALL, advice);
         DeleteRangeResponse deleted = channels.kv(0, LIMIT)
                 .deleteRange(DeleteRangeRequest.newBuilder()
                         .setKey(ByteString.copyFrom(new byte[1]))
@@ -94,10 +106,11 @@ final class IndexMemoryTest {
         awaitHealth(0, 1, SMALL);
         assertThat(put(SMALL, new byte[1])).isEqualTo(Status.OK);
         assertThat(restarted.isAlive()).isTrue();
-        assertThat(logs()).doesNotContain("MemoryError", " ERROR ");
+        assertThat(logs()).doesNotContain("MemoryError");
+        assertThat(servers.get(0).log() + servers.get(1).log()).doesNotContain(" ERROR ");
     }
 
-    private ChildProcess start(int member) {
+    private ChildProcess start(int member, String heap) {
         String cluster = IntStream.range(0, 3)
                 .mapToObj(other -> "n" + other + "=" + peerUrl(other))
                 .collect(Collectors.joining(","));
@@ -109,7 +122,7 @@ final class IndexMemoryTest {
                 "--listen-peer-urls=" + peerUrl(member),
                 "--initial-cluster=" + cluster,
                 "--request-timeout=60000");
-        String options = "-XX:TieredStopAtLevel=1 -Xmx" + (member == SMALL ? "128m" : "256m");
+        String options = "-XX:TieredStopAtLevel=1 -Xmx" + heap;
         ChildProcess server = ChildProcess.start(
                 command, folder, Map.of("JANGADA_JAVA_OPTS", options), folder.resolve("n" + member + ".log"));
         servers.add(server);
