@@ -208,7 +208,7 @@ class SmallHeapTest {
             assertThat(store.keyCount()).isEqualTo(41);
             assertThatThrownBy(() -> fill(store, 20))
                     .isInstanceOf(EngineException.class)
-                    .hasMessageContaining("Raise JANGADA_MEMORY");
+                    .hasMessageContaining("at least JANGADA_MEMORY=256m");
         }
     }
 }
