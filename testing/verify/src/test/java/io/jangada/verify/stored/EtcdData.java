@@ -201,7 +201,6 @@ final class EtcdData {
         long first = 1;
         if (fixture.has("renewed")) {
             RestoreState state = restoreState();
-            lines.add("longest lease " + state.leaseSeconds());
             lines.add("epoch " + List.of(state.epochIndex(), state.epochRevision(), state.waitSeconds()));
             first = Math.max(1, state.epochRevision() - 1);
         }
@@ -240,16 +239,22 @@ final class EtcdData {
     /** Reads the facts for restores from a backup, because no call returns them. */
     private RestoreState restoreState() throws IOException {
         Path scratch = Files.createTempDirectory("jangada-stored");
-        try (KeyValueStore store = KeyValueStore.inMemory()) {
+        try {
             backUp(scratch.resolve("backup"));
-            new BackupFile(scratch.resolve("backup")).restore(scratch, (header, content) -> {
+            return restoreStateOf(scratch.resolve("backup"), scratch);
+        } finally {
+            TreeRemoval.remove(scratch);
+        }
+    }
+
+    static RestoreState restoreStateOf(Path backup, Path scratch) throws IOException {
+        try (KeyValueStore store = KeyValueStore.inMemory()) {
+            new BackupFile(backup).restore(scratch, (header, content) -> {
                 ByteArrayOutputStream stream = new ByteArrayOutputStream();
                 content.writeTo(stream);
                 store.restore(header.index(), header.term(), new ByteArrayInputStream(stream.toByteArray()));
             });
             return store.restoreState();
-        } finally {
-            TreeRemoval.remove(scratch);
         }
     }
 
