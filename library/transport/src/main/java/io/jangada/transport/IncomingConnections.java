@@ -65,7 +65,7 @@ final class IncomingConnections {
         return firstConnection;
     }
 
-    /** Returns a future of the first authenticated node that has expected another cluster or node at this address. */
+    /** Returns a future of the first node that has expected another cluster or node at this address. */
     CompletableFuture<NodeId> firstOfOtherGroup() {
         return firstOfOtherGroup;
     }

@@ -60,7 +60,7 @@ public final class ClusterSettings {
         return quota == Long.MAX_VALUE ? 0 : quota;
     }
 
-    /** Returns the largest heap that a majority has, if these members have none. */
+    /** Returns the largest heap that a majority of the voters has. A silent voter counts with a heap of 0. */
     long heapBytes(NodeId self, long own, Set<NodeId> silent) {
         return ofMajority(ofVoters(self, own, id -> silent.contains(id) ? Optional.of(0L) : announcedHeap(id)));
     }

@@ -39,7 +39,7 @@ final class OtherDisks {
     CompletableFuture<Boolean> needThisMember(long neededBytes, Executor executor) {
         NodeId self = node.status().raft().self();
         List<NodeId> voters = node.status().raft().currentMembership().voters();
-        // Each of one or two voters is in every quorum.
+        // With fewer than three voters, every quorum needs this member.
         if (!voters.contains(self) || voters.size() < 3 || !(node instanceof MemberReports members)) {
             return CompletableFuture.completedFuture(voters.contains(self));
         }
